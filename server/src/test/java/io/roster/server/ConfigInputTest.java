@@ -215,7 +215,7 @@ class ConfigInputTest {
     @Test
     void importsADump() throws IOException {
         Path dump = write("nacos.sql", """
-            INSERT INTO config_info (data_id, group_id, tenant_id, content) VALUES
+            INSERT INTO `config_info` (data_id, group_id, tenant_id, content) VALUES
             ('dumped.yaml', 'DEFAULT_GROUP', 'dev', 'a: 1\\n'), ('dumped.yaml', 'DEFAULT_GROUP', 'live', 'a: 2');
             """);
         assertThat(run(1, "config import " + dump)).contains("dev, live");

@@ -80,7 +80,7 @@ public final class ConfigArchive {
         return new ArchiveReader(archive, "").content();
     }
 
-    /** The same for a file that may also be a MySQL dump. */
+    /** The same for a file that may also be a dump of MySQL or PostgreSQL. */
     public static Content read(byte[] file, Target target) {
         if (!target.group().isEmpty()) {
             ConfigRules.group(target.group());
@@ -98,6 +98,11 @@ public final class ConfigArchive {
     static RegistryException invalid(String problem, String expected) {
         return RegistryException.invalidText(
                 "archive", "archive: " + Text.shown(problem) + " (expected: " + expected + ')');
+    }
+
+    /** Whether an exception rejects the file, and is not about a limit of the server. */
+    static boolean isRejection(RegistryException failure) {
+        return failure.code() == RegistryException.Code.INVALID_ARGUMENT;
     }
 
     /**

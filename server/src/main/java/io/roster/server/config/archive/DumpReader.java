@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reads the configurations of one namespace from a MySQL dump of Nacos's database. Used once, by one thread. */
+/** Reads the configurations of one namespace from a dump of Nacos's database. Used once, by one thread. */
 final class DumpReader {
     private final ConfigArchive.Target target;
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
@@ -30,11 +30,8 @@ final class DumpReader {
         if (file.length > ConfigRules.MAX_CONTENT_BYTES) {
             throw ConfigArchive.invalid("more than 10 MiB", "a dump of the table config_info alone");
         }
-        // Among their first four bytes, UTF-16 and gzip usually have a zero.
-        if (new String(file, 0, Math.min(4, file.length), StandardCharsets.ISO_8859_1).contains("\0")) {
-            throw ConfigArchive.invalid("a binary file, or text in UTF-16", "a zip file, or a MySQL dump in UTF-8");
-        }
-        DumpRows dump = new DumpRows(file);
+        checkIsText(new String(file, 0, Math.min(8, file.length), StandardCharsets.ISO_8859_1));
+        DumpRows dump = DumpReading.read(file);
         if (dump.rows().stream()
                         .flatMap(row -> row.values().stream())
                         .mapToLong(Utf8::encodedLength)
@@ -50,17 +47,31 @@ final class DumpReader {
         String source = source(namespaces.keySet());
         List<ConfigArchive.Item> items = items(namespaces.getOrDefault(source, List.of()));
         if (items.isEmpty()) {
-            throw ConfigArchive.invalid("no configurations", "a zip file, or a MySQL dump with rows of config_info");
+            throw ConfigArchive.invalid(
+                    "no configurations", "a zip file, or a dump of MySQL or PostgreSQL with rows of config_info");
         }
         namespaces.remove(source);
         namespaces.forEach(
                 (name, rows) -> leaveOut("namespace " + name, "not the source namespace; rows: " + rows.size()));
         dump.relatedTables().forEach(table -> leaveOut("table " + table, "gray versions and tags are not imported"));
-        List<String> warnings = source.equals(target.namespace())
-                        || !target.sourceNamespace().isEmpty()
-                ? List.of()
-                : List.of("the dump's namespace " + Text.shown(source) + " is imported into " + target.namespace());
+        List<String> warnings = new ArrayList<>();
+        if (!source.equals(target.namespace()) && target.sourceNamespace().isEmpty()) {
+            warnings.add("the dump's namespace " + Text.shown(source) + " is imported into " + target.namespace());
+        }
+        if (dump.hasAssumedColumns()) {
+            warnings.add("the dump names no columns, so they are read in the order of Nacos; an md5 fits that order");
+        }
         return new ConfigArchive.Content(items, leftOut, warnings);
+    }
+
+    private static void checkIsText(String start) {
+        if (start.startsWith("PGDMP") || start.startsWith("toc.dat")) {
+            throw ConfigArchive.invalid("an archive of pg_dump", "its SQL, from pg_restore --file=nacos.sql");
+        } else if (start.startsWith("\037\213")) {
+            throw ConfigArchive.invalid("a file compressed with gzip", "the file after gunzip, or a zip file");
+        } else if (start.contains("\0")) {
+            throw ConfigArchive.invalid("a binary file, or text in UTF-16", "a zip file, or a dump in UTF-8");
+        }
     }
 
     private String source(Set<String> namespaces) {

@@ -2,22 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.config.ContentDigest;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/**
- * The rows that a MySQL dump inserts into Nacos's table config_info. A statement whose effect on these rows is
- * unknown here is rejected. Immutable once constructed.
- */
+/** What a dump puts into Nacos's table config_info. {@link DumpStatements} fills it. Used by one thread. */
 final class DumpRows {
-    private static final String TABLE = "config_info";
-    private static final int MAX_COLUMNS = 100;
-    private static final List<String> REQUIRED = List.of("data_id", "group_id", "content");
+    static final String TABLE = "config_info";
+    static final List<String> REQUIRED = List.of("data_id", "group_id", "content");
+
     private static final Set<String> OPTIONAL =
             Set.of("tenant_id", "type", "app_name", "c_desc", "c_use", "effect", "c_schema", "encrypted_data_key");
 
@@ -25,38 +23,10 @@ final class DumpRows {
     private static final Set<String> RELATED =
             Set.of("config_info_beta", "config_info_tag", "config_info_gray", "config_tags_relation");
 
-    private final SqlTokens tokens;
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
-    private final Set<String> ids = new HashSet<>();
-    private List<String> declaredColumns = List.of();
-
-    DumpRows(byte[] dump) {
-        tokens = new SqlTokens(dump);
-        DumpUpdates updates = new DumpUpdates(tokens, rows);
-        // Statements are also found without a semicolon before them: tools print warnings into their dumps.
-        while (tokens.kind() != SqlTokens.Kind.END) {
-            if (tokens.accept("INSERT", "REPLACE")) {
-                insert();
-            } else if (tokens.accept("CREATE")) {
-                create();
-            } else if (tokens.accept("UPDATE")) {
-                if (table().equals(TABLE) && !rows.isEmpty()) {
-                    updates.apply();
-                }
-            } else if (tokens.accept("DELETE", "TRUNCATE", "DROP")) {
-                if (table().equals(TABLE) && !rows.isEmpty()) {
-                    throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
-                }
-            } else if (tokens.is("ROLLBACK") && !rows.isEmpty()) {
-                throw tokens.invalid("a transaction is rolled back", "a dump made after it has run");
-            } else if (tokens.is("standard_conforming_strings")) {
-                throw tokens.invalid("a PostgreSQL dump", "a MySQL dump");
-            } else {
-                tokens.take();
-            }
-        }
-    }
+    private boolean isInPublicSchema;
+    private boolean hasAssumedColumns;
 
     /** Each row's values by column. NULL is absent. */
     List<Map<String, String>> rows() {
@@ -68,104 +38,48 @@ final class DumpRows {
         return relatedTables;
     }
 
+    /** Whether rows go into the default schema of PostgreSQL. */
+    boolean isInPublicSchema() {
+        return isInPublicSchema;
+    }
+
+    /** Whether the dump names no columns, so those of Nacos were taken. */
+    boolean hasAssumedColumns() {
+        return hasAssumedColumns;
+    }
+
+    /** Notes that a table gets rows. */
+    void onRows(SqlTokens.Name table) {
+        isInPublicSchema |= table.name().equals(TABLE) && table.schema().equals("public");
+        if (RELATED.contains(table.name())) {
+            relatedTables.add(table.name());
+        }
+    }
+
+    void onAssumedColumns() {
+        hasAssumedColumns = true;
+    }
+
     static boolean isImported(String column) {
         return REQUIRED.contains(column) || OPTIONAL.contains(column);
     }
 
-    private String table() {
-        while (tokens.accept(
-                "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO", "FROM", "TABLE", "IF", "NOT", "EXISTS")) {
-            // These stand between a verb and its table.
-        }
-        return tokens.takeName();
+    /** Whether a column is not imported, but helps to read the dump. */
+    static boolean isAuxiliary(String column) {
+        return column.equals("id") || column.equals("md5");
     }
 
-    private void create() {
-        if (tokens.is("TABLE") && table().equals(TABLE) && tokens.accept("(")) {
-            declaredColumns = columns();
-        }
+    /** The values of the column md5 that fit their contents. Many do not, since people edit dumps. */
+    static Set<String> fittingMd5s(List<Map<String, String>> rows) {
+        return rows.stream()
+                .filter(DumpRows::fitsMd5)
+                .map(row -> row.getOrDefault("md5", ""))
+                .collect(Collectors.toSet());
     }
 
-    private void insert() {
-        String table = table();
-        if (RELATED.contains(table)) {
-            relatedTables.add(table);
-        }
-        if (!table.equals(TABLE)) {
-            return;
-        }
-        List<String> columns = tokens.accept("(") ? columns() : declaredColumns;
-        if (!columns.containsAll(REQUIRED)) {
-            throw tokens.invalid(
-                    "the columns of " + TABLE + " are unknown",
-                    "data_id, group_id and content in CREATE TABLE or INSERT, as from mysqldump --complete-insert");
-        }
-        if (!tokens.accept("VALUE")) {
-            tokens.expect("VALUES");
-        }
-        do {
-            if (rows.size() == ConfigArchive.MAX_ENTRIES) {
-                throw tokens.invalid("too many rows", "at most " + ConfigArchive.MAX_ENTRIES);
-            }
-            Map<String, String> row = row(columns);
-            // MySQL replaces the id 0 by the next free one.
-            String id = row.getOrDefault("id", "0");
-            if (!id.equals("0") && !ids.add(id)) {
-                throw tokens.invalid("two rows have the same id", "the dump of one database");
-            }
-            rows.add(row);
-        } while (tokens.accept(","));
-        if (tokens.kind() != SqlTokens.Kind.END) {
-            tokens.expect(";");
-        }
-    }
-
-    private List<String> columns() {
-        List<String> columns = new ArrayList<>();
-        do {
-            if (!tokens.accept("PRIMARY", "UNIQUE", "KEY", "INDEX", "CONSTRAINT", "FULLTEXT", "FOREIGN", "CHECK")) {
-                columns.add(tokens.takeName());
-            }
-            skipElement();
-        } while (columns.size() < MAX_COLUMNS && tokens.accept(","));
-        tokens.expect(")");
-        return columns;
-    }
-
-    private Map<String, String> row(List<String> columns) {
-        Map<String, String> row = new HashMap<>();
-        tokens.expect("(");
-        int count = 0;
-        do {
-            String column = count < columns.size() ? columns.get(count) : "";
-            count++;
-            if (isImported(column) && !tokens.accept("NULL", "DEFAULT")) {
-                row.put(column, tokens.takeLiteral(column));
-                if (!isEndOfElement()) {
-                    throw tokens.invalid(column + " is not a literal", "a string or NULL");
-                }
-            } else if (column.equals("id") && (tokens.isNumber() || tokens.kind() == SqlTokens.Kind.STRING)) {
-                row.put(column, tokens.take());
-            }
-            skipElement();
-        } while (tokens.accept(","));
-        tokens.expect(")");
-        if (count != columns.size()) {
-            throw tokens.invalid("a row has " + count + " values", columns.size() + ", one for each column");
-        }
-        return row;
-    }
-
-    /** Skips the rest of an element of a list, such as {@code now()} or the definition of a column. */
-    private void skipElement() {
-        int depth = 0;
-        while (depth > 0 ? !tokens.isEndOfStatement() : !isEndOfElement()) {
-            depth += tokens.is("(") ? 1 : tokens.is(")") ? -1 : 0;
-            tokens.take();
-        }
-    }
-
-    private boolean isEndOfElement() {
-        return tokens.is(",") || tokens.is(")") || tokens.isEndOfStatement();
+    static boolean fitsMd5(Map<String, String> row) {
+        String md5 = row.get("md5");
+        byte[] content = row.getOrDefault("content", "").getBytes(StandardCharsets.UTF_8);
+        return md5 != null && md5.equalsIgnoreCase(ContentDigest.of(content).md5Text());
     }
 }

@@ -62,8 +62,8 @@ class DumpReaderTest {
                         "_utf8mb4'é'", "é",
                         "0xC3A9", "é",
                         "x'61'", "a")
-                .forEach((literal, value) -> assertThat(
-                                texts(read(INSERT + "('a','G',''," + literal + ")", "public", "")))
+                .forEach((literal, value) -> assertThat(texts(
+                                read("SET NAMES utf8mb4;" + INSERT + "('a','G',''," + literal + ")", "public", "")))
                         .containsExactly("G/a=" + value));
     }
 

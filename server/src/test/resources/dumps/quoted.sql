@@ -1,0 +1,198 @@
+--
+-- PostgreSQL database dump
+--
+
+\restrict nDVX4uaj0QcboXk1CtfhvR6vVHXJnDHOvAdf9Q5t4SOYBw6X90FV4Hl2O3yZTcc
+
+-- Dumped from database version 15.18 (Debian 15.18-0+deb12u1)
+-- Dumped by pg_dump version 15.18 (Debian 15.18-0+deb12u1)
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+
+ALTER TABLE IF EXISTS ONLY "public"."config_info" DROP CONSTRAINT IF EXISTS "config_info_pkey";
+ALTER TABLE IF EXISTS "public"."config_info" ALTER COLUMN "id" DROP DEFAULT;
+DROP TABLE IF EXISTS "public"."tenant_info";
+DROP TABLE IF EXISTS "public"."his_config_info";
+DROP SEQUENCE IF EXISTS "public"."config_info_id_seq";
+DROP TABLE IF EXISTS "public"."config_info_beta";
+DROP TABLE IF EXISTS "public"."config_info";
+DROP FUNCTION IF EXISTS "public"."forget"();
+--
+-- Name: SCHEMA "public"; Type: COMMENT; Schema: -; Owner: -
+--
+
+COMMENT ON SCHEMA "public" IS 'standard public schema';
+
+
+--
+-- Name: forget(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION "public"."forget"() RETURNS "void"
+    LANGUAGE "plpgsql"
+    AS $$ BEGIN DELETE FROM config_info; -- it's gone
+END $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = "heap";
+
+--
+-- Name: config_info; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE "public"."config_info" (
+    "id" bigint NOT NULL,
+    "data_id" character varying(255) NOT NULL,
+    "group_id" character varying(255),
+    "content" "text" NOT NULL,
+    "md5" character varying(32),
+    "gmt_create" timestamp without time zone DEFAULT '2026-01-01 00:00:00'::timestamp without time zone NOT NULL,
+    "gmt_modified" timestamp without time zone DEFAULT '2026-01-01 00:00:00'::timestamp without time zone NOT NULL,
+    "src_user" "text",
+    "src_ip" character varying(20),
+    "app_name" character varying(128),
+    "tenant_id" character varying(128) DEFAULT ''::character varying,
+    "c_desc" character varying(256),
+    "c_use" character varying(64),
+    "effect" character varying(64),
+    "type" character varying(64),
+    "c_schema" "text",
+    "encrypted_data_key" "text" DEFAULT ''::"text" NOT NULL
+);
+
+
+--
+-- Name: TABLE "config_info"; Type: COMMENT; Schema: public; Owner: -
+--
+
+COMMENT ON TABLE "public"."config_info" IS 'it''s C:\';
+
+
+--
+-- Name: config_info_beta; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE "public"."config_info_beta" (
+    "id" bigint
+);
+
+
+--
+-- Name: config_info_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE "public"."config_info_id_seq"
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: config_info_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE "public"."config_info_id_seq" OWNED BY "public"."config_info"."id";
+
+
+--
+-- Name: his_config_info; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE "public"."his_config_info" (
+    "id" bigint,
+    "content" "text"
+);
+
+
+--
+-- Name: tenant_info; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE "public"."tenant_info" (
+    "id" bigint,
+    "tenant_id" "text",
+    "tenant_name" "text"
+);
+
+
+--
+-- Name: config_info id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY "public"."config_info" ALTER COLUMN "id" SET DEFAULT "nextval"('"public"."config_info_id_seq"'::"regclass");
+
+
+--
+-- Data for Name: config_info; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO "public"."config_info" VALUES
+	(1, 'phone.yaml', 'G', 'phone: ^1\d{10}$', '98a43663af2857ae4a5756bb397f75a4', '2026-01-01 00:00:00', '2026-01-01 00:00:00', NULL, NULL, NULL, '', '订单', NULL, NULL, NULL, NULL, ''),
+	(2, 'path', 'G', 'C:\new\table\', '2f1699c9cb61c99f7a8e35abdc0d9375', '2026-01-01 00:00:00', '2026-01-01 00:00:00', NULL, NULL, NULL, '', NULL, NULL, NULL, NULL, NULL, ''),
+	(3, 'lines', 'G', 'a: 1
+b:	"it''s" # 名
+-- c /* $$ `
+\.
+\N
+', '981189aaafd880a909e07a449d484ee6', '2026-01-01 00:00:00', '2026-01-01 00:00:00', NULL, NULL, NULL, '', NULL, NULL, NULL, NULL, NULL, '') ON CONFLICT DO NOTHING;
+INSERT INTO "public"."config_info" VALUES
+	(4, 'plain', 'G', '1', 'c4ca4238a0b923820dcc509a6f75849b', '2026-01-01 00:00:00', '2026-01-01 00:00:00', NULL, NULL, NULL, '', '', NULL, NULL, NULL, NULL, '') ON CONFLICT DO NOTHING;
+
+
+--
+-- Data for Name: config_info_beta; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: his_config_info; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO "public"."his_config_info" VALUES
+	(1, 'it''s
+INSERT INTO config_info VALUES (0);\') ON CONFLICT DO NOTHING;
+
+
+--
+-- Data for Name: tenant_info; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO "public"."tenant_info" VALUES
+	(1, 'f3a1', 'prod') ON CONFLICT DO NOTHING;
+
+
+--
+-- Name: config_info_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('"public"."config_info_id_seq"', 4, true);
+
+
+--
+-- Name: config_info config_info_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY "public"."config_info"
+    ADD CONSTRAINT "config_info_pkey" PRIMARY KEY ("id");
+
+
+--
+-- PostgreSQL database dump complete
+--
+
+\unrestrict nDVX4uaj0QcboXk1CtfhvR6vVHXJnDHOvAdf9Q5t4SOYBw6X90FV4Hl2O3yZTcc
+
