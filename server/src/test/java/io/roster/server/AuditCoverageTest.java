@@ -91,7 +91,7 @@ class AuditCoverageTest extends Sites {
         softly.assertAll();
         site.close();
         assertThat(DataFiles.in(folder.resolve("data/audit")))
-                .hasSize(3)
+                .hasSize(4)
                 .allSatisfy(file -> assertThat(folder.resolve("data/audit").resolve(file))
                         .content()
                         .doesNotContain("hidden", "roster_", "eyJ"));

@@ -5,6 +5,7 @@ package io.roster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.AuditEvent;
 import io.roster.proto.v1.ListAuditEventsRequest;
 import io.roster.proto.v1.ListAuditEventsResponse;
@@ -13,9 +14,9 @@ import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.fixture.Ports;
+import io.roster.server.security.AccessControl;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
-import io.roster.server.security.audit.AuditKind;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,17 +110,10 @@ class AuditTest extends Sites {
         List<String> names = IntStream.range(0, 1_000)
                 .mapToObj(i -> "配".repeat(1_000) + '#' + i)
                 .toList();
-        site.admin()
-                .context()
-                .access()
-                .audit()
-                .record(
-                        AuditKind.ACCESS,
-                        site.admin().context().access().caller(null, ""),
-                        "Config.Export",
-                        "all",
-                        names,
-                        "OK");
+        AccessControl access = site.admin().context().access();
+        for (List<String> ofRequest : Lists.partition(names, 20)) {
+            access.audit().exported(access.caller(null, ""), "Config.Export", ofRequest, "OK");
+        }
 
         assertThat(search(site, all().setPageSize(1_000)).getSerializedSize()).isLessThan(2 << 20);
         assertThat(Pattern.compile("#\\d+")

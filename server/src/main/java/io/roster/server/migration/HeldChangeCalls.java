@@ -7,7 +7,7 @@ import io.roster.proto.v1.ResolveHeldChangesResponse;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.migration.mirror.Moves;
-import io.roster.server.outcome.Futures;
+import io.roster.server.security.AuditLog;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Move service that list and resolve held changes. Thread: any. */
@@ -27,10 +27,11 @@ final class HeldChangeCalls {
                     .whenComplete((response, failure) -> {
                         String subject = request.getDecision() + " for "
                                 + (failure == null ? response.getResolvedCount() : 0) + " held changes";
-                        String outcome = failure == null
-                                ? outcome(response)
-                                : String.valueOf(Futures.cause(failure).getMessage());
-                        context.access().auditOperation(caller, RESOLVE, subject, outcome);
+                        if (failure == null) {
+                            context.access().audit().operatedInParts(caller, RESOLVE, subject, outcome(response));
+                        } else {
+                            context.access().auditOperation(caller, RESOLVE, subject, AuditLog.outcome(failure));
+                        }
                     });
         });
     }

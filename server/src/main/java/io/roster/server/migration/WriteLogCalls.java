@@ -9,7 +9,7 @@ import io.roster.proto.v1.UndoSourceWritesResponse;
 import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.migration.mirror.Moves;
-import io.roster.server.outcome.Futures;
+import io.roster.server.security.AuditLog;
 import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +29,13 @@ final class WriteLogCalls {
             context.authorize(caller, UNDO);
             return CompletableFuture.supplyAsync(() -> moves.undo(request), moves.threads())
                     .whenComplete((response, failure) -> {
-                        if (!request.getDryRun()) {
-                            String outcome = failure == null
-                                    ? outcome(response)
-                                    : String.valueOf(Futures.cause(failure).getMessage());
-                            context.access().auditOperation(caller, UNDO, subject(request), outcome);
+                        if (request.getDryRun()) {
+                            return;
+                        }
+                        if (failure == null) {
+                            context.access().audit().operatedInParts(caller, UNDO, subject(request), outcome(response));
+                        } else {
+                            context.access().auditOperation(caller, UNDO, subject(request), AuditLog.outcome(failure));
                         }
                     });
         });

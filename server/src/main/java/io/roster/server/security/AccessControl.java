@@ -5,6 +5,7 @@ package io.roster.server.security;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.audit.AuditKind;
 import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -322,7 +323,7 @@ public final class AccessControl implements AutoCloseable {
         String reason = isKnown
                 ? caller.principal().name() + " may not " + role + " on " + on
                 : "the caller is not authenticated (expected: a token, a login or a certificate)";
-        audit.refused(caller.principal().name(), caller.from(), action, on, reason);
+        audit.refused(caller, action, on, reason);
         return RegistryException.of(
                 isKnown ? RegistryException.Code.PERMISSION_DENIED : RegistryException.Code.UNAUTHENTICATED, reason);
     }
@@ -426,7 +427,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Records a login, an export or a decryption in the audit log. */
     public void auditAccess(Caller caller, String action, String on, String outcome) {
-        audit.accessed(caller.principal().name(), caller.from(), action, on, outcome);
+        audit.record(AuditKind.ACCESS, caller, action, on, List.of(), outcome);
     }
 
     @Override

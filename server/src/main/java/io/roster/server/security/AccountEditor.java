@@ -77,7 +77,7 @@ public final class AccountEditor {
         String name = caller.principal().name();
         if (user == null) {
             RegistryException denial = withoutPassword(caller.principal());
-            logins.audit().refused(name, caller.from(), action, name, denial.text());
+            logins.audit().refused(caller, action, name, denial.text());
             throw denial;
         }
         Account durable = find(name);

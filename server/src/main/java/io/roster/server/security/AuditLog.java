@@ -2,16 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.EvictingQueue;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.outcome.Futures;
+import io.roster.server.security.audit.AuditBudget;
 import io.roster.server.security.audit.AuditEvent;
 import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditStore;
-import java.util.Iterator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.StringJoiner;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The audit log: changes, accesses and denied calls. Operators' changes and denials also go to a logger. Callers must
- * pass no contents, passwords or tokens. Each field is escaped and has a limited length. Thread: any; does not block.
+ * pass no contents, passwords or tokens. Each field is escaped and has a limited length. Only what took effect uses the
+ * budget of its kind; everything else uses that of denials. Thread: any; does not block.
  */
 public final class AuditLog {
 
@@ -31,10 +35,12 @@ public final class AuditLog {
 
     private static final Logger log = LoggerFactory.getLogger(LOGGER);
 
-    private static final int MAX_LENGTH = 256;
+    private static final String OK = "OK";
 
-    /** Further details continue in another event. */
-    private static final int DETAIL_LENGTH = 1_024;
+    /** A stream can last for months, so its bound is for this time. */
+    private static final Duration RENEWAL = Duration.ofMinutes(1);
+
+    private static final int MAX_REQUESTS = 10_000;
 
     private static final int RECENT_OPERATIONS = 500;
 
@@ -45,7 +51,21 @@ public final class AuditLog {
 
     private final LongAdder refusals = new LongAdder();
 
-    AuditLog() {}
+    /** By the identity of the caller: each request and each stream has an object of its own. */
+    private final Cache<Caller, AuditRequest> requests;
+
+    AuditLog() {
+        this(Ticker.systemTicker());
+    }
+
+    AuditLog(Ticker clock) {
+        this.requests = CacheBuilder.newBuilder()
+                .weakKeys()
+                .maximumSize(MAX_REQUESTS)
+                .expireAfterWrite(RENEWAL)
+                .ticker(clock)
+                .build();
+    }
 
     public AuditStore store() {
         return store;
@@ -53,7 +73,7 @@ public final class AuditLog {
 
     /** The outcome of a future: OK, or the reason of its failure. */
     public static String outcome(@Nullable Throwable failure) {
-        return failure == null ? "OK" : String.valueOf(Futures.cause(failure).getMessage());
+        return failure == null ? OK : String.valueOf(Futures.cause(failure).getMessage());
     }
 
     /** The last changes by operators since the start, from memory. */
@@ -72,70 +92,77 @@ public final class AuditLog {
         logOperation(record(AuditKind.CHANGE, caller, action, on, details, outcome));
     }
 
+    /** Records and logs a change of which some parts may have failed, while the others took effect. */
+    public void operatedInParts(Caller caller, String action, String on, String outcome) {
+        logOperation(request(caller).record(AuditKind.CHANGE, AuditBudget.CHANGES, action, on, List.of(), outcome));
+    }
+
     /** Records a change that the server has made by itself. */
     public void changedByServer(String action, String on, List<String> details) {
-        record(AuditKind.CHANGE, AuditEvent.SERVER, "", action, on, details, "OK");
+        record(AuditKind.CHANGE, new AuditRequest(store, AuditEvent.SERVER, ""), action, on, details, OK);
     }
 
-    /** Records and logs a step of a backup. */
+    /** Records and logs a step of a backup. Data may have left also if it fails. */
     public void backedUp(Caller caller, String outcome) {
-        logOperation(record(AuditKind.ACCESS, caller, BACKUP, "the server", List.of(), outcome));
+        logOperation(
+                request(caller).record(AuditKind.ACCESS, AuditBudget.ACCESS, BACKUP, "the server", List.of(), outcome));
     }
 
-    /** Records a login, a logout or another access. */
+    /** Records an export of configurations. */
+    public void exported(Caller caller, String action, List<String> names, String outcome) {
+        String on = "export of " + names.size() + " configurations";
+        request(caller).record(AuditKind.ACCESS, budget(AuditBudget.EXPORTS, outcome), action, on, names, outcome);
+    }
+
+    /** Records a login, which has no caller yet. */
     public void accessed(String caller, String from, String action, String on, String outcome) {
-        record(AuditKind.ACCESS, caller, from, action, on, List.of(), outcome);
+        record(AuditKind.ACCESS, new AuditRequest(store, caller, from), action, on, List.of(), outcome);
     }
 
-    /** Records an event without logging it, and returns it. */
+    /** Records an event without logging it, and returns it without its details. */
     public AuditEvent record(
             AuditKind kind, Caller caller, String action, String on, List<String> details, String outcome) {
-        return record(kind, caller.principal().name(), caller.from(), action, on, details, outcome);
+        return record(kind, request(caller), action, on, details, outcome);
     }
 
-    private AuditEvent record(
-            AuditKind kind,
-            String caller,
-            String from,
-            String action,
-            String on,
-            List<String> details,
-            String outcome) {
-        Iterator<String> rest = details.iterator();
-        AuditEvent event;
-        do {
-            StringJoiner detail = new StringJoiner(", ");
-            while (rest.hasNext() && detail.length() < DETAIL_LENGTH) {
-                detail.add(LogText.of(rest.next(), DETAIL_LENGTH));
-            }
-            event = new AuditEvent(
-                    store.nextPosition(),
-                    kind,
-                    safe(caller),
-                    safe(from),
-                    safe(action),
-                    safe(on),
-                    detail.toString(),
-                    safe(outcome));
-            store.add(event);
-        } while (rest.hasNext());
-        return event;
+    private static AuditEvent record(
+            AuditKind kind, AuditRequest request, String action, String on, List<String> details, String outcome) {
+        return request.record(kind, budget(AuditBudget.of(kind), outcome), action, on, details, outcome);
+    }
+
+    private static AuditBudget budget(AuditBudget ofSuccess, String outcome) {
+        return outcome.equals(OK) ? ofSuccess : AuditBudget.DENIED;
+    }
+
+    private AuditRequest request(Caller caller) {
+        return requests.asMap()
+                .computeIfAbsent(
+                        caller,
+                        first -> new AuditRequest(store, caller.principal().name(), caller.from()));
     }
 
     long refusals() {
         return refusals.sum();
     }
 
+    /** Records a refused call. The program limits such lines for each network. */
+    void refused(Caller caller, String action, String on, String reason) {
+        logRefusal(record(AuditKind.DENIED, caller, action, on, List.of(), reason));
+    }
+
     /**
-     * Records a refused call. The program limits such lines for each network.
+     * The same for a request that has no caller, since its credentials are not valid.
      *
      * @param from the address of the caller, with or without the port
      */
     void refused(String caller, String from, String action, String on, String reason) {
-        AuditEvent event = record(AuditKind.DENIED, caller, from, action, on, List.of(), reason);
+        logRefusal(record(AuditKind.DENIED, new AuditRequest(store, caller, from), action, on, List.of(), reason));
+    }
+
+    private void logRefusal(AuditEvent event) {
         refusals.increment();
         log.warn(
-                ClientNetwork.logMarker(from),
+                ClientNetwork.logMarker(event.from()),
                 "REFUSED caller={} from={} action={} on={}: {}",
                 event.caller(),
                 event.from(),
@@ -146,7 +173,8 @@ public final class AuditLog {
 
     /** Another server has connected to this one. */
     void joined(String member, String from) {
-        logOperation(record(AuditKind.CHANGE, member, from, "JoinCluster", "the cluster", List.of(), "OK"));
+        logOperation(record(
+                AuditKind.CHANGE, new AuditRequest(store, member, from), "JoinCluster", "the cluster", List.of(), OK));
     }
 
     private void logOperation(AuditEvent event) {
@@ -160,9 +188,5 @@ public final class AuditLog {
                 event.action(),
                 event.on(),
                 event.outcome());
-    }
-
-    private static String safe(String text) {
-        return LogText.of(text, MAX_LENGTH);
     }
 }

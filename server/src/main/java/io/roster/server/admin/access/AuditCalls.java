@@ -96,9 +96,8 @@ public final class AuditCalls {
                 event -> event.kind() == AuditKind.CHANGE || event.action().equals(AuditLog.BACKUP),
                 RECENT);
         AuditSearch denials = new AuditSearch(0, END, List.of(), event -> true, RECENT);
-        for (AuditKind kind : AuditKind.values()) {
-            store.search(kind, kind == AuditKind.DENIED ? denials : changes);
-        }
+        store.search(Set.of(AuditKind.CHANGE, AuditKind.ACCESS), changes);
+        store.search(AuditKind.DENIED, denials);
         ListAuditEventsResponse.Builder response = ListAuditEventsResponse.newBuilder()
                 .setProblem(changes.problem().isEmpty() ? denials.problem() : changes.problem());
         Stream.concat(messages(changes), messages(denials))
@@ -122,7 +121,7 @@ public final class AuditCalls {
                 Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(caller + ' ' + text),
                 event -> caller.isEmpty() || event.caller().equals(caller),
                 size + 1);
-        kinds(request).forEach(kind -> store.search(kind, search));
+        store.search(kinds(request), search);
         return page(messages(search).toList(), size, false)
                 .setProblem(search.problem())
                 .build();
@@ -145,12 +144,12 @@ public final class AuditCalls {
         return Collections.min(List.of(until, new Position(Long.parseLong(token.group(1)), id)));
     }
 
-    private static List<AuditKind> kinds(ListAuditEventsRequest request) {
+    private static Set<AuditKind> kinds(ListAuditEventsRequest request) {
         return switch (request.getKind()) {
-            case KIND_UNSPECIFIED -> List.of(AuditKind.values());
-            case KIND_CHANGE -> List.of(AuditKind.CHANGE);
-            case KIND_ACCESS -> List.of(AuditKind.ACCESS);
-            case KIND_DENIED -> List.of(AuditKind.DENIED);
+            case KIND_UNSPECIFIED -> Set.of(AuditKind.values());
+            case KIND_CHANGE -> Set.of(AuditKind.CHANGE);
+            case KIND_ACCESS -> Set.of(AuditKind.ACCESS);
+            case KIND_DENIED -> Set.of(AuditKind.DENIED);
             case UNRECOGNIZED ->
                 throw RegistryException.invalid(
                         "kind", request.getKindValue(), "KIND_CHANGE, KIND_ACCESS or KIND_DENIED");

@@ -34,7 +34,6 @@ import io.roster.server.security.AuditDetails;
 import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
-import io.roster.server.security.audit.AuditKind;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
@@ -331,14 +330,7 @@ public final class ConfigOperations {
     /** Records an export in the audit log, once its archive is written or has failed. */
     void auditExport(Caller caller, String action, List<ConfigEntry> entries, @Nullable Throwable failure) {
         List<String> names = Lists.transform(entries, entry -> entry.key().toString());
-        access.audit()
-                .record(
-                        AuditKind.ACCESS,
-                        caller,
-                        action,
-                        "export of " + names.size() + " configurations",
-                        names,
-                        AuditLog.outcome(failure));
+        access.audit().exported(caller, action, names, AuditLog.outcome(failure));
     }
 
     /** The configurations in numbers. Needs no permission. */

@@ -163,10 +163,13 @@ public final class ServerCalls {
         context.authorize(caller, denied);
         context.access().auditOperation(caller, action, member, "requested");
         return CompletableFuture.completedFuture(member).thenCompose(change).whenComplete((failed, failure) -> {
-            String outcome = failure != null || failed.isEmpty()
-                    ? AuditLog.outcome(failure)
-                    : "failed on " + String.join(", ", failed);
-            context.access().auditOperation(caller, action, member, outcome);
+            if (failure != null || failed.isEmpty()) {
+                context.access().auditOperation(caller, action, member, AuditLog.outcome(failure));
+            } else {
+                context.access()
+                        .audit()
+                        .operatedInParts(caller, action, member, "failed on " + String.join(", ", failed));
+            }
         });
     }
 }

@@ -118,7 +118,11 @@ public final class EvictionCalls {
         return here.thenCombine(context.members().others().resolve(decision), (own, others) -> {
             RegistryException refusal = refusal(own.refusal(), others);
             String outcome = refusal == null ? "OK" : refusal.text();
-            context.access().auditOperation(caller, "ResolveHeldRemovals", service.toString(), outcome);
+            if (others.failed().isEmpty()) {
+                context.access().auditOperation(caller, "ResolveHeldRemovals", service.toString(), outcome);
+            } else {
+                context.access().audit().operatedInParts(caller, "ResolveHeldRemovals", service.toString(), outcome);
+            }
             Futures.rethrow(refusal);
             return ResolveHeldRemovalsResponse.newBuilder()
                     .setRevision(

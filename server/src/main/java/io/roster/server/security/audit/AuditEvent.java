@@ -42,6 +42,11 @@ public record AuditEvent(
         return position.atMs();
     }
 
+    /** Its size in a file. */
+    public int lineBytes() {
+        return AuditLines.encode(this).length;
+    }
+
     /** The estimated memory. */
     int bytes() {
         return 256

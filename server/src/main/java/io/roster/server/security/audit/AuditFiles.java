@@ -23,13 +23,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The numbered files of one kind of event. Files are never renamed, so searches and log shippers can read them during a
+ * The numbered files of one budget. Files are never renamed, so searches and log shippers can read them during a
  * rotation. One thread appends; any may search. All methods wait for the disk.
  */
 final class AuditFiles {
@@ -37,7 +38,7 @@ final class AuditFiles {
     static final int FILE_BYTES = 4 << 20;
 
     private final Path directory;
-    private final AuditKind kind;
+    private final AuditBudget budget;
     private final Pattern names;
 
     /** Lets a search skip files that an earlier one has read. */
@@ -46,10 +47,10 @@ final class AuditFiles {
     /** The times of the events in a file, while it has this size. */
     private record Span(long bytes, long oldestMs, long newestMs) {}
 
-    AuditFiles(Path directory, AuditKind kind) {
+    AuditFiles(Path directory, AuditBudget budget) {
         this.directory = directory;
-        this.kind = kind;
-        this.names = Pattern.compile(kind.fileName() + "-(\\d{6,18})\\.jsonl");
+        this.budget = budget;
+        this.names = Pattern.compile(budget.fileName() + "-(\\d{6,18})\\.jsonl");
     }
 
     void append(List<AuditEvent> events) throws IOException {
@@ -60,16 +61,16 @@ final class AuditFiles {
         for (long number = numbers().stream().findFirst().orElse(1L); rest.hasNext(); number++) {
             fill(path(number), rest);
         }
-        for (long old : Iterables.skip(numbers(), kind.maxFiles())) {
+        for (long old : Iterables.skip(numbers(), budget.maxFiles())) {
             Files.deleteIfExists(path(old));
         }
     }
 
-    void search(AuditSearch search) {
+    void search(Set<AuditKind> kinds, AuditSearch search) {
         try {
             List<Long> numbers = numbers();
             spans.keySet().retainAll(numbers);
-            numbers.forEach(number -> search(number, search));
+            numbers.forEach(number -> search(number, kinds, search));
         } catch (IOException unreadable) {
             search.onUnreadable(PrivateFiles.problem(unreadable));
         }
@@ -89,7 +90,7 @@ final class AuditFiles {
     }
 
     private Path path(long number) {
-        return directory.resolve(String.format(Locale.ROOT, "%s-%06d.jsonl", kind.fileName(), number));
+        return directory.resolve(String.format(Locale.ROOT, "%s-%06d.jsonl", budget.fileName(), number));
     }
 
     /** Appends events until the file is full. */
@@ -109,20 +110,20 @@ final class AuditFiles {
             }
             out.flush();
             // Callers without credentials must not compete with the Raft log for syncs.
-            if (kind != AuditKind.DENIED) {
+            if (budget != AuditBudget.DENIED) {
                 channel.force(false);
             }
         }
     }
 
-    private void search(long number, AuditSearch search) {
+    private void search(long number, Set<AuditKind> kinds, AuditSearch search) {
         try {
             long bytes = Files.size(path(number));
             Span span = spans.get(number);
             if (bytes > 2L * FILE_BYTES) {
                 search.onUnreadable(path(number) + ": " + bytes + " bytes (expected: about " + FILE_BYTES + ')');
             } else if (span == null || span.bytes() != bytes || search.needs(span.oldestMs(), span.newestMs())) {
-                read(number, bytes, search);
+                read(number, bytes, kinds, search);
             }
         } catch (NoSuchFileException rotated) {
             spans.remove(number);
@@ -131,7 +132,7 @@ final class AuditFiles {
         }
     }
 
-    private void read(long number, long bytes, AuditSearch search) throws IOException {
+    private void read(long number, long bytes, Set<AuditKind> kinds, AuditSearch search) throws IOException {
         LongSummaryStatistics times = new LongSummaryStatistics();
         // Unlike Files.newBufferedReader, this reader accepts a torn character.
         try (BufferedReader lines =
@@ -142,8 +143,10 @@ final class AuditFiles {
                     continue;
                 }
                 times.accept(atMs);
-                AuditEvent event =
-                        search.needs(atMs, atMs) && search.mayMatch(line) ? AuditLines.decode(kind, atMs, line) : null;
+                AuditKind kind = AuditLines.kind(line, budget.kind());
+                AuditEvent event = kinds.contains(kind) && search.needs(atMs, atMs) && search.mayMatch(line)
+                        ? AuditLines.decode(kind, atMs, line)
+                        : null;
                 if (event != null) {
                     search.offer(event);
                 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.google.common.base.Strings;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -31,9 +32,11 @@ final class AuditLines {
 
     private static final String TIME_FIELD = "\"time\":\"";
 
+    private static final String KIND_FIELD = "\"kind\":\"";
+
     private AuditLines() {}
 
-    static byte[] encode(AuditEvent event) throws IOException {
+    static byte[] encode(AuditEvent event) {
         StringWriter line = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(line)) {
             json.writeStartObject();
@@ -47,6 +50,8 @@ final class AuditLines {
             json.writeStringField("detail", event.detail());
             json.writeStringField("outcome", event.outcome());
             json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
         return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
@@ -63,6 +68,17 @@ final class AuditLines {
         } catch (DateTimeException | NumberFormatException | IndexOutOfBoundsException damaged) {
             return null;
         }
+    }
+
+    /** The kind of a line, without parsing it; {@code usual} if it names none. */
+    static AuditKind kind(String line, AuditKind usual) {
+        int start = line.indexOf(KIND_FIELD) + KIND_FIELD.length();
+        for (AuditKind kind : AuditKind.values()) {
+            if (line.regionMatches(true, start, kind.name(), 0, kind.name().length())) {
+                return kind;
+            }
+        }
+        return usual;
     }
 
     /** Returns null for a torn or damaged line. */

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The events of one kind that are not on disk. Guarded by its own lock; thread: any. */
+/** The events of one budget that are not on disk. Guarded by its own lock; thread: any. */
 final class AuditQueue {
 
     /** About 10,000 ordinary events. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,7 +34,7 @@ public final class AuditStore implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AuditStore.class);
 
-    /** Per kind, without a directory. */
+    /** Per budget, without a directory. */
     private static final int KEPT_IN_MEMORY = 500;
 
     /** The pause after a write limits the syncs of a busy server. */
@@ -46,14 +47,15 @@ public final class AuditStore implements AutoCloseable {
 
     private final LongSupplier wallClockMs;
     private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2));
-    private final Map<AuditKind, AuditQueue> queues = Maps.toMap(List.of(AuditKind.values()), kind -> new AuditQueue());
+    private final Map<AuditBudget, AuditQueue> queues =
+            Maps.toMap(List.of(AuditBudget.values()), budget -> new AuditQueue());
     private final ThreadPoolExecutor writer =
             Threads.pool("roster-audit", 1, 2, new ThreadPoolExecutor.DiscardPolicy());
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final LongAdder lost = new LongAdder();
 
-    private volatile Map<AuditKind, AuditFiles> files = Map.of();
+    private volatile Map<AuditBudget, AuditFiles> files = Map.of();
     private volatile long lossShownUntilMs;
 
     /** Why the last write failed, or empty. Only the writer sets it. */
@@ -65,7 +67,7 @@ public final class AuditStore implements AutoCloseable {
 
     /** Uses a directory, which is created with the first event. Call it before the server accepts requests. */
     public void keepIn(Path directory) {
-        files = Maps.toMap(queues.keySet(), kind -> new AuditFiles(directory, kind));
+        files = Maps.toMap(queues.keySet(), budget -> new AuditFiles(directory, budget));
     }
 
     public boolean isOnDisk() {
@@ -77,10 +79,10 @@ public final class AuditStore implements AutoCloseable {
         return new AuditEvent.Position(wallClockMs.getAsLong(), ids.incrementAndGet());
     }
 
-    public void add(AuditEvent event) {
+    public void add(AuditBudget budget, AuditEvent event) {
         if (!isOnDisk()) {
-            queue(event.kind()).addEvicting(event, KEPT_IN_MEMORY);
-        } else if (queue(event.kind()).offer(event)) {
+            queue(budget).addEvicting(event, KEPT_IN_MEMORY);
+        } else if (queue(budget).offer(event)) {
             schedule();
         } else {
             lost.increment();
@@ -90,11 +92,23 @@ public final class AuditStore implements AutoCloseable {
 
     /** Offers the events of a kind to a search. */
     public void search(AuditKind kind, AuditSearch search) {
-        // The queue comes first: an event that leaves it meanwhile is in a file.
-        queue(kind).events().forEach(search::offer);
-        AuditFiles written = files.get(kind);
-        if (written != null) {
-            written.search(search);
+        search(Set.of(kind), search);
+    }
+
+    /** The same for several kinds; each file is read once. */
+    public void search(Set<AuditKind> kinds, AuditSearch search) {
+        for (AuditBudget budget : AuditBudget.values()) {
+            if (!budget.mayHold(kinds)) {
+                continue;
+            }
+            // The queue comes first: an event that leaves it meanwhile is in a file.
+            queue(budget).events().stream()
+                    .filter(event -> kinds.contains(event.kind()))
+                    .forEach(search::offer);
+            AuditFiles written = files.get(budget);
+            if (written != null) {
+                written.search(kinds, search);
+            }
         }
     }
 
@@ -119,8 +133,8 @@ public final class AuditStore implements AutoCloseable {
         }
     }
 
-    private AuditQueue queue(AuditKind kind) {
-        return Objects.requireNonNull(queues.get(kind));
+    private AuditQueue queue(AuditBudget budget) {
+        return Objects.requireNonNull(queues.get(budget));
     }
 
     private boolean hasUnwritten() {
@@ -144,12 +158,12 @@ public final class AuditStore implements AutoCloseable {
 
     private void write() {
         String reason = "";
-        for (Map.Entry<AuditKind, AuditFiles> each : files.entrySet()) {
+        for (Map.Entry<AuditBudget, AuditFiles> each : files.entrySet()) {
             AuditQueue queue = queue(each.getKey());
             try {
                 drain(queue, each.getValue());
                 // Only now, or each failed attempt would add a gap to the full queue.
-                if (queue.addGap(each.getKey(), nextPosition())) {
+                if (queue.addGap(each.getKey().kind(), nextPosition())) {
                     drain(queue, each.getValue());
                 }
             } catch (IOException unwritable) {

@@ -28,13 +28,15 @@ class AuditStoreTest {
         return store;
     }
 
-    private static AuditEvent event(AuditStore store, AuditKind kind, String target) {
-        return new AuditEvent(store.nextPosition(), kind, "operator", "127.0.0.1:1", "Drain", target, "", "OK");
+    private static void add(AuditStore store, AuditKind kind, String target) {
+        store.add(
+                AuditBudget.of(kind),
+                new AuditEvent(store.nextPosition(), kind, "operator", "127.0.0.1:1", "Drain", target, "", "OK"));
     }
 
     private void write(String target) {
         try (AuditStore store = open(folder)) {
-            store.add(event(store, AuditKind.CHANGE, target));
+            add(store, AuditKind.CHANGE, target);
         }
         nowMs.incrementAndGet();
     }
@@ -79,9 +81,9 @@ class AuditStoreTest {
         Path blocked = Files.createFile(folder.resolve("audit"));
         try (AuditStore store = open(blocked)) {
             for (int i = 0; i < 100; i++) {
-                store.add(event(store, AuditKind.DENIED, "x".repeat(64 << 10)));
+                add(store, AuditKind.DENIED, "x".repeat(64 << 10));
             }
-            store.add(event(store, AuditKind.CHANGE, "orders"));
+            add(store, AuditKind.CHANGE, "orders");
             Files.delete(blocked);
 
             eventually(() -> store.problem().equals("36 events were lost since the start"));
@@ -99,9 +101,9 @@ class AuditStoreTest {
     @Test
     void withoutADirectoryEachKindKeepsItsLastEvents() {
         AuditStore store = new AuditStore(nowMs::get);
-        store.add(event(store, AuditKind.CHANGE, "orders"));
+        add(store, AuditKind.CHANGE, "orders");
         for (int i = 0; i < 600; i++) {
-            store.add(event(store, AuditKind.ACCESS, "login " + i));
+            add(store, AuditKind.ACCESS, "login " + i);
         }
 
         assertThat(find(store, AuditKind.CHANGE, 1_000)).hasSize(1);
