@@ -3,7 +3,6 @@
 
 // The registrations of a service as rows, and the writes that depend on what a row has shown.
 import { call, CallError } from './api.js';
-import { address } from './parts.js';
 import { t } from './text.js';
 
 /**
@@ -21,7 +20,8 @@ import { t } from './text.js';
 /** A registration with the values in force: the override before the registered ones. @param {Claim} claim */
 export function rowOf(claim) {
   const { instance, override = {} } = claim;
-  const name = `${address(instance)}@${instance.cluster}`;
+  // Two spellings of one address are two rows.
+  const name = `${instance.ip}:${instance.port ?? 0}@${instance.cluster}`;
   return {
     ...claim,
     override,

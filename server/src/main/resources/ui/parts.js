@@ -4,6 +4,7 @@
 // What several pages use.
 import { html, useEffect, useRef, useState } from './preact.js';
 import { calls, onEvent, root, useCall } from './api.js';
+import { withoutBrackets } from './hosts.js';
 import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
 import { fromServer, t } from './text.js';
 
@@ -27,7 +28,7 @@ export function ServiceLink({ service }) {
   return html`<a href=${serviceHref(service)}>${service.name}</a>`;
 }
 
-export const address = ({ ip, port }) => `${ip.includes(':') ? `[${ip}]` : ip}:${port ?? 0}`;
+export const address = ({ ip, port }) => `${ip.includes(':') ? `[${withoutBrackets(ip)}]` : ip}:${port ?? 0}`;
 
 /** Who subscribes, in one line. */
 export const callerNames = (callers = []) => [...new Set(callers.map((each) => each.app ?? each.host))].join(', ');

@@ -3,6 +3,7 @@
 
 // A table that sorts, filters and selects rows.
 import { html, render, useRef, useState } from './preact.js';
+import { hasAddress } from './hosts.js';
 import { compare, sortKey } from './order.js';
 import { t } from './text.js';
 
@@ -36,7 +37,7 @@ const hasData = ([title, , kind]) => Boolean(title) && kind !== 'actions';
 /** @type {<Row>(rows: Row[], columns: Column<Row>[], search: string) => Row[]} */
 const filtered = (rows, columns, search) => rows.filter((row) => {
   const text = columns.filter(hasData).map(([, cell]) => textOf(cell(row))).join(' ').toLowerCase();
-  return search.toLowerCase().split(' ').every((word) => text.includes(word));
+  return search.toLowerCase().split(' ').every((word) => text.includes(word) || hasAddress(text, word));
 });
 
 /** @type {<Row>(rows: Row[], column: Column<Row>, sign: number) => Row[]} */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.text.Host;
 import java.net.InetAddress;
 import java.util.function.UnaryOperator;
 
@@ -20,14 +21,14 @@ public record ClientHosts(String trusted, String reported) {
 
     /** Ignores a report that is no IP address, or that a client library sends when it has found none. */
     public static ClientHosts of(String trusted, String report) {
-        InetAddress own = report.equals(trusted) || report.equals("127.0.0.1") ? null : ClientNetwork.literal(report);
+        InetAddress own = report.equals(trusted) || report.equals("127.0.0.1") ? null : Host.address(report);
         if (own == null
                 || own.isAnyLocalAddress()
                 || (own.isLoopbackAddress() && !(trusted.startsWith("127.") && report.startsWith("127.")))) {
             return of(trusted);
         }
         String host = own.getHostAddress();
-        return new ClientHosts(trusted, host.equals(trusted) ? "" : host);
+        return new ClientHosts(trusted, Host.same(host, trusted) ? "" : host);
     }
 
     /** The client's own address: the reported one, else the trusted one. */
@@ -35,9 +36,9 @@ public record ClientHosts(String trusted, String reported) {
         return reported.isEmpty() ? trusted : reported;
     }
 
-    /** Whether an operator may mean this client by an IP address. */
+    /** Whether an operator may mean this client by an IP address, in any spelling. */
     public boolean contains(String host) {
-        return host.equals(own()) || host.equals(trusted);
+        return Host.same(host, trusted) || (!reported.isEmpty() && Host.same(host, reported));
     }
 
     /** Looks up the own address and, if the result is empty, the trusted one: a container is where its host is. */

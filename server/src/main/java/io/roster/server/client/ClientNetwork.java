@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.text.IpLiteral;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
@@ -19,20 +17,7 @@ public final class ClientNetwork {
 
     private static final int NETWORK_BYTES = 8;
 
-    /** The longest IPv6 address with brackets and a scope. */
-    private static final int MAX_LITERAL = 64;
-
     private ClientNetwork() {}
-
-    /** Parses an IP address of another host, without its brackets and scope; null for any other string. */
-    public static @Nullable InetAddress literal(String text) {
-        if (text.isEmpty() || text.length() > MAX_LITERAL) {
-            return null;
-        }
-        String bare = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
-        int scope = bare.indexOf('%');
-        return IpLiteral.parse(scope < 0 ? bare : bare.substring(0, scope));
-    }
 
     /**
      * The network of an IP address.

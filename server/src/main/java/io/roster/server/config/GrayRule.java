@@ -4,8 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.base.Splitter;
 import io.roster.server.client.ClientHosts;
-import io.roster.server.core.model.IpNetwork;
-import java.net.InetAddress;
+import io.roster.server.text.Host;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +45,7 @@ public final class GrayRule {
     /** The hash codes of the addresses, sorted: a set of thousands of texts would need much more memory than the expression. */
     private final int[] addresses;
 
-    /** The addresses without spaces, in the spelling of the JDK. */
+    /** The addresses without spaces, in the {@link Host#canonical} spelling. */
     private final String list;
 
     /** The name before {@code =}; empty for other kinds. */
@@ -59,9 +58,8 @@ public final class GrayRule {
         this.kind = kind;
         this.expression = expression;
         this.priority = priority;
-        String plain = kind == Kind.ADDRESS
-                ? parts().map(GrayRule::asClientsHaveIt).collect(Collectors.joining(","))
-                : expression;
+        String plain =
+                kind == Kind.ADDRESS ? parts().map(Host::canonical).collect(Collectors.joining(",")) : expression;
         this.list = plain.equals(expression) ? expression : plain;
         this.addresses = kind == Kind.ADDRESS
                 ? COMMA.splitToStream(list).mapToInt(String::hashCode).sorted().toArray()
@@ -71,11 +69,6 @@ public final class GrayRule {
 
     private Stream<String> parts() {
         return COMMA.splitToStream(expression);
-    }
-
-    private static String asClientsHaveIt(String text) {
-        InetAddress address = IpNetwork.literal(text);
-        return address == null ? text : address.getHostAddress();
     }
 
     /** A rule for clients with these addresses; throws INVALID_ARGUMENT if the list is too long. */
@@ -121,7 +114,8 @@ public final class GrayRule {
         };
     }
 
-    private boolean isListed(String address) {
+    private boolean isListed(String host) {
+        String address = Host.canonical(host);
         return Arrays.binarySearch(addresses, address.hashCode()) >= 0
                 && (',' + list + ',').contains(',' + address + ',');
     }
@@ -141,7 +135,7 @@ public final class GrayRule {
     String problem() {
         return switch (kind) {
             case ADDRESS ->
-                parts().anyMatch(part -> IpNetwork.literal(part) != null) ? null : "IP addresses, separated by commas";
+                parts().anyMatch(part -> Host.address(part) != null) ? null : "IP addresses, separated by commas";
             case TAG -> expression.isBlank() ? "a text" : null;
             case LABEL -> expression.indexOf('=') > 0 ? null : "label=value";
             case PERCENT -> expression.matches("[0-9]{1,2}|100") ? null : "0 to 100";

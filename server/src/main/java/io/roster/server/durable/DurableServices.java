@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,12 +133,19 @@ final class DurableServices {
         ServiceSettings settings = ReleasedForm.typed(data.settings);
         Map<InstanceKey, Long> periods = new HashMap<>();
         data.instances.forEach((key, instance) -> {
-            if (InstanceFacts.effective(instance, false, data.ownOverride(key), allDrains(name, data, key, zones))
+            if (InstanceFacts.effective(
+                            instance, false, data.ownOverride(key), allDrains(name, data, key, zones, spelledAs(key)))
                     .takesCalls()) {
                 periods.put(key, TrafficRules.slowStartMs(settings, instance));
             }
         });
         return periods;
+    }
+
+    /** Members of all releases must reach the same state from the log, and those up to 0.4 compare strings. */
+    private static Predicate<Drain> spelledAs(InstanceKey key) {
+        return drain ->
+                drain.selector().by() != Drain.By.IP || drain.selector().value().equals(key.ip());
     }
 
     /** Ends the slow starts that are over, and begins those of the instances that the command has put into traffic. */
@@ -319,7 +327,7 @@ final class DurableServices {
         Map<InstanceKey, InstanceOverride> overrides = new HashMap<>();
         for (InstanceKey key : Sets.union(data.overriddenKeys(), held.isEmpty() ? Set.of() : data.instances.keySet())) {
             InstanceOverride own = data.ownOverride(key);
-            List<Drain> drains = allDrains(service, data, key, zones);
+            List<Drain> drains = allDrains(service, data, key, zones, drain -> true);
             if (own != null || !drains.isEmpty()) {
                 overrides.put(key, ReleasedForm.override(own, drains));
             }
@@ -329,15 +337,18 @@ final class DurableServices {
     }
 
     /** The drains of an instance and, if it is persistent, the held ones that match it. */
-    private List<Drain> allDrains(ServiceName service, ServiceData data, InstanceKey key, Zones zones) {
+    private List<Drain> allDrains(
+            ServiceName service, ServiceData data, InstanceKey key, Zones zones, Predicate<Drain> isCounted) {
         InstanceOverride own = data.ownOverride(key);
         List<Drain> drains = new ArrayList<>(data.drainsOf(key));
         Instance instance = data.instances.get(key);
         if (instance != null && !held.isEmpty()) {
             String zone = zones.of(own == null ? instance : own.applyTo(instance));
             String app = instance.metadata().getOrDefault("application", service.name());
+            InstanceKey canonical = key.canonical();
             held.stream()
-                    .filter(drain -> drain.matches(service, key, key.ip(), zone, app))
+                    .filter(isCounted)
+                    .filter(drain -> drain.matches(service, canonical, canonical, zone, app))
                     .filter(drain -> !drains.contains(drain.withoutHold()))
                     .forEach(drains::add);
         }

@@ -11,6 +11,7 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditKind;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +81,7 @@ public final class AuthorizedRegistry {
         Ack<T> audited = audited(caller, command, ack);
         var unused = registry.instanceNames()
                 .resolve(command)
-                .thenAccept(resolved -> executor.execute(resolved, audited))
+                .thenAccept(resolved -> executeEach(resolved.iterator(), null, audited))
                 .exceptionally(failure -> {
                     if (failure.getCause() instanceof RegistryException refusal) {
                         audited.done(Outcome.refused(refusal));
@@ -90,6 +91,24 @@ public final class AuthorizedRegistry {
                     }
                     return null;
                 });
+    }
+
+    /**
+     * Executes the same change for each spelling of an instance. NOT_FOUND counts only if no spelling was found.
+     *
+     * @param best the outcome so far; null at the start
+     */
+    private <T extends @Nullable Object> void executeEach(
+            Iterator<RegistryCommand<T>> commands, @Nullable Outcome<T> best, Ack<T> ack) {
+        executor.execute(commands.next(), outcome -> {
+            boolean isAbsent = outcome.isRefusedWith(RegistryException.Code.NOT_FOUND);
+            Outcome<T> result = isAbsent && best != null ? best : outcome;
+            if (commands.hasNext() && (isAbsent || outcome.isApplied())) {
+                executeEach(commands, result, ack);
+            } else {
+                ack.done(result);
+            }
+        });
     }
 
     private <T extends @Nullable Object> Ack<T> audited(Caller caller, RegistryCommand<T> command, Ack<T> ack) {

@@ -29,7 +29,7 @@ public record Endpoint(String scheme, String host, int port, String path) {
     private static final Pattern USER = Pattern.compile("(?<=://)[^/@]*@");
     private static final Pattern NAME_BEFORE_ADDRESS = Pattern.compile("^[\\w.-]*/");
     private static final Pattern BARE_IPV6 =
-            Pattern.compile("(?<=^|//)\\p{XDigit}*:\\p{XDigit}*:[\\w:.%]*(?=:\\d{1,5}(?:/|$))");
+            Pattern.compile("(?<=^|//)\\p{XDigit}*:\\p{XDigit}*:[\\w:.%-]*(?=:\\d{1,5}(?:/|$))");
 
     /** Returns null for a malformed address. */
     public static @Nullable Endpoint parse(String text) {

@@ -124,9 +124,9 @@ public final class Text {
         return false;
     }
 
-    /** {@code host:port}; an IPv6 address stands in brackets. */
+    /** {@code host:port}; an IPv6 address stands in one pair of brackets, however it is spelled. */
     public static String address(String host, int port) {
-        return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + port;
+        return (host.indexOf(':') < 0 ? host : '[' + Host.withoutBrackets(host) + ']') + ':' + port;
     }
 
     /** What stands before the port of an address; empty if it has none. */

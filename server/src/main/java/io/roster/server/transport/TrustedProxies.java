@@ -3,8 +3,8 @@
 package io.roster.server.transport;
 
 import com.google.common.base.Splitter;
-import io.roster.server.client.ClientNetwork;
 import io.roster.server.core.model.IpNetwork;
+import io.roster.server.text.Host;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public record TrustedProxies(List<IpNetwork> networks) {
         InetAddress client = peer.getAddress();
         for (int i = hops.size() - 1; i >= 0 && contains(client); i--) {
             Matcher withPort = WITH_PORT.matcher(hops.get(i));
-            InetAddress hop = ClientNetwork.literal(withPort.matches() ? withPort.group(1) : hops.get(i));
+            InetAddress hop = Host.address(withPort.matches() ? withPort.group(1) : hops.get(i));
             if (hop == null) {
                 break;
             }

@@ -17,7 +17,6 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.diagnosis.InstanceTimeline.Turn;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.ServiceName;
@@ -28,6 +27,7 @@ import io.roster.server.core.state.ServicePast;
 import io.roster.server.push.Deliveries;
 import io.roster.server.push.SubscriptionPeriod;
 import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Host;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Template;
 import java.net.InetAddress;
@@ -67,7 +67,7 @@ final class CallStory {
     private final List<SubscriptionPeriod> periods;
 
     CallStory(AdminContext context, WhyRequest request, List<Deliveries.OfService> deliveries) {
-        InetAddress ip = IpNetwork.literal(request.getCaller());
+        InetAddress ip = Host.address(request.getCaller());
         this.context = context;
         this.service = context.decoder().service(request.getService());
         this.address = context.decoder().instanceKey(request.getInstance());
@@ -117,8 +117,7 @@ final class CallStory {
         }
         if (story.getChangesCount() == 0) {
             history.changes().stream()
-                    .filter(each ->
-                            InstanceTimeline.isAt(address, each.key()) && each.reason() != ChangeReason.SLOW_START)
+                    .filter(each -> address.isAt(each.key()) && each.reason() != ChangeReason.SLOW_START)
                     .min(Comparator.comparingLong(each -> Math.abs(each.atMs() - atMs)))
                     .ifPresent(each -> story.addChanges(stepAt(each.atMs(), ChangeTexts.of(each))));
         }
@@ -148,7 +147,7 @@ final class CallStory {
 
     /** Queries leave no record. An IP address still gives the zone, but not the protocol. */
     private WhyResponse.Builder ofPoller(ServicePast past) {
-        boolean isAddress = IpNetwork.literal(caller) != null;
+        boolean isAddress = Host.address(caller) != null;
         String zone = isAddress ? context.registry().lists().zoneAt(caller) : "";
         InstanceTimeline own = new InstanceTimeline(
                 past, new ListConsumer(zone, View.ALL, ListConsumer.Dialect.ROSTER), address, atMs);
@@ -205,7 +204,7 @@ final class CallStory {
         setFault(story, fault(entry, timeline.next));
         return withText(
                 story.setPresence(Presence.PRESENCE_OFFERED).setVerdict(Verdict.VERDICT_LISTED),
-                InstanceTimeline.isAt(address, entry.facts().key())
+                address.isAt(entry.facts().key())
                         ? DiagnosisText.LISTED.of()
                         : DiagnosisText.LISTED_AT_OTHER_ADDRESS.of(
                                 entry.facts().key().ip()));

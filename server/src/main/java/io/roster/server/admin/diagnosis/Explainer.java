@@ -133,7 +133,7 @@ final class Explainer {
     private Sentence notRegistered(List<ClaimView> claims) {
         String elsewhere = claims.stream()
                 .map(claim -> claim.registration().instance().key())
-                .filter(other -> other.port() == key.port() && other.ip().equals(key.ip()))
+                .filter(key::isAt)
                 .map(InstanceKey::cluster)
                 .findFirst()
                 .orElse("");

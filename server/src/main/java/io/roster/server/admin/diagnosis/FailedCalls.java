@@ -173,7 +173,7 @@ final class FailedCalls {
 
     /** The services that have an instance at an address, or had one lately. */
     private CompletableFuture<List<ServiceName>> servicesAt(InstanceKey address, String namespace) {
-        Predicate<InstanceKey> isAt = key -> InstanceTimeline.isAt(address, key);
+        Predicate<InstanceKey> isAt = address::isAt;
         CompletableFuture<List<ServiceName>> present = ScannedService.scan(registry, (service, found) -> {
             if (service.facts().instances().stream()
                     .anyMatch(each ->

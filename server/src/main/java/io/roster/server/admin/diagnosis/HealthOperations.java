@@ -14,7 +14,6 @@ import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
@@ -30,6 +29,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Host;
 import io.roster.server.text.ListingText;
 import io.roster.server.text.Sentence;
 import java.net.InetAddress;
@@ -179,7 +179,7 @@ public final class HealthOperations {
 
     /** The consumer in a zone, or at an IP address. A subscriber of this server has its own zone and protocol. */
     private CompletableFuture<ListConsumer> consumer(ServiceName service, View view, String name) {
-        InetAddress ip = IpNetwork.literal(name);
+        InetAddress ip = Host.address(name);
         if (ip == null) {
             return CompletableFuture.completedFuture(new ListConsumer(name, view, ListConsumer.Dialect.ROSTER));
         }
@@ -187,7 +187,7 @@ public final class HealthOperations {
         return context.fanouts()
                 .subscriptionsTo(service)
                 .thenApply(all -> all.stream()
-                        .filter(each -> each.client().info().ownHost().equals(host))
+                        .filter(each -> Host.same(each.client().info().ownHost(), host))
                         .findFirst()
                         .map(each -> registry.lists().consumer(each.client(), view))
                         .orElseGet(() ->
@@ -221,7 +221,7 @@ public final class HealthOperations {
     }
 
     private boolean isChecked(SetHealth command, ClaimView claim) {
-        return claim.registration().instance().key().equals(command.key())
+        return claim.registration().instance().key().isSame(command.key())
                 && isChecked(command.service(), claim.effective());
     }
 

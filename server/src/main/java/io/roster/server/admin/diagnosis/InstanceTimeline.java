@@ -69,17 +69,12 @@ final class InstanceTimeline {
         this.hasInstance = Stream.concat(earlier.stream(), later.stream()).anyMatch(each -> each.entry() != null);
     }
 
-    /** Whether a key has an address, in any cluster. */
-    static boolean isAt(InstanceKey address, InstanceKey key) {
-        return key.port() == address.port() && key.ip().equals(address.ip());
-    }
-
     private Point point(long atMs) {
         return new Point(
                 atMs,
                 Listing.of(past.at(atMs), consumer, atMs).entries().stream()
-                        .filter(each -> isAt(address, each.facts().key())
-                                || each.facts().otherKeys().stream().anyMatch(key -> isAt(address, key)))
+                        .filter(each -> address.isAt(each.facts().key())
+                                || each.facts().otherKeys().stream().anyMatch(address::isAt))
                         .max(Comparator.comparing(Listing.Entry::takesCalls))
                         .orElse(null));
     }

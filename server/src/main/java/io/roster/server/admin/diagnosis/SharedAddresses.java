@@ -5,6 +5,7 @@ package io.roster.server.admin.diagnosis;
 import io.roster.proto.v1.AddressProblem;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Host;
 import io.roster.server.text.Sentence;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ final class SharedAddresses {
         List<AddressProblem> different =
                 problems.stream().filter(each -> !each.getUnreachable()).toList();
         if (different.stream()
-                        .map(each -> each.getInstance().getIp())
+                        .map(each -> Host.of(each.getInstance().getIp()))
                         .distinct()
                         .count()
                 < 2) {

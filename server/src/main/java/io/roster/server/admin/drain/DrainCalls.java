@@ -143,13 +143,18 @@ public final class DrainCalls {
             Forecast one = Forecast.of(selection, facts, nowMs());
             if (one.selected().isEmpty()) {
                 throw RegistryException.notFound(selection + " is not registered");
-            } else if (one.selected().size() > 1) {
+            } else if (!isOneAddress(one.selected())) {
                 throw RegistryException.precondition(
                         "several hosts have registered the " + selection + " (expected: a listed address, such as "
                                 + one.selected().get(0).key().ip() + ")");
             }
             return one;
         });
+    }
+
+    /** Clients that spell one address differently have an instance each. */
+    private static boolean isOneAddress(List<InstanceFacts> instances) {
+        return instances.stream().map(each -> each.key().canonical()).distinct().count() == 1;
     }
 
     private Found find(Selection selection) {
@@ -182,7 +187,9 @@ public final class DrainCalls {
 
     private DrainEffect drain(DrainAllRequest request, Caller caller) {
         Selection selection = Selection.of(context, caller, request.getSelector(), "Drain")
-                .startedBy(caller, request.getReason(), nowMs(), request.getHold());
+                .startedBy(caller, request.getReason(), nowMs(), request.getHold())
+                .asStored(context.drains())
+                .get(0);
         long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs());
         Found found;
         if (request.hasConfirmed()) {
@@ -289,17 +296,12 @@ public final class DrainCalls {
         Map<ServiceName, Set<InstanceKey>> drained = drain.isSingle()
                 ? drainedOne(selection)
                 : DrainList.instances(context, drain.scope()).stream()
-                        .filter(each -> each.drain().selector().equals(drain.selector()))
+                        .filter(each -> each.drain().selector().isSame(drain.selector()))
                         .collect(Collectors.groupingBy(
                                 DrainList.Drained::service,
                                 Collectors.mapping(DrainList.Drained::key, Collectors.toSet())));
         Map<ServiceName, ServiceFacts> before = DrainEffects.forEach(drained.keySet(), registry::facts);
-        execute(
-                        caller,
-                        "Undrain",
-                        selection,
-                        new DrainCommand(DrainCommand.Action.END, drain, drain.isSingle() ? drained : Map.of(), null))
-                .join();
+        end(caller, selection, drain.isSingle() ? drained : Map.of());
         List<Forecast> all = DrainEffects.forEach(drained.keySet(), registry::facts).values().stream()
                 .map(after ->
                         new Forecast(Objects.requireNonNull(before.get(after.service())), after, List.of(), nowMs()))
@@ -316,19 +318,34 @@ public final class DrainCalls {
         return DrainEffects.sum(selection, effects.values()).build();
     }
 
+    /** The log compares strings, so each stored spelling of a host needs a command of its own. */
+    private void end(Caller caller, Selection selection, Map<ServiceName, Set<InstanceKey>> instances) {
+        List<DrainCommand> commands = selection.asStored(context.drains()).stream()
+                .map(each -> new DrainCommand(DrainCommand.Action.END, each.drain(), instances, null))
+                .toList();
+        if (commands.size() > 1) {
+            // Throws before the first change if a later command would end a part of a held drain.
+            commands.forEach(each -> each.applyToHeld(context.drains().held()));
+        }
+        commands.forEach(each -> execute(caller, "Undrain", selection, each).join());
+    }
+
     /** The names under which a single instance is drained. It need not be registered any more. */
     private Map<ServiceName, Set<InstanceKey>> drainedOne(Selection selection) {
         ServiceName service = Objects.requireNonNull(selection.service());
         List<InstanceFacts> named = selection.in(registry.facts(service).join());
         Set<InstanceKey> keys = new HashSet<>(Set.of(Objects.requireNonNull(selection.key())));
-        if (named.size() == 1) {
-            keys.add(named.get(0).key());
-            keys.addAll(named.get(0).otherKeys());
+        if (isOneAddress(named)) {
+            named.forEach(each -> {
+                keys.add(each.key());
+                keys.addAll(each.otherKeys());
+            });
         }
+        Set.copyOf(keys).forEach(key -> keys.addAll(registry.instanceNames().controlled(service, key)));
         keys.removeIf(
                 key -> !selection.isAmong(context.drains().entry(service, key).drains()));
         if (keys.isEmpty()) {
-            String hint = named.size() > 1
+            String hint = !named.isEmpty() && !isOneAddress(named)
                     ? "; several hosts have registered it (expected: a listed address)"
                     : named.stream()
                             .flatMap(each -> each.drains().stream())

@@ -20,7 +20,6 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -154,8 +153,10 @@ record DrainEffects(Registry registry, Callers callers) {
     /** Why undrained instances stay out of traffic; empty if none does. */
     static String stillOut(ServiceFacts facts, Set<InstanceKey> undrained) {
         Multiset<String> causes = TreeMultiset.create();
+        Set<InstanceKey> keys = undrained.stream().map(InstanceKey::canonical).collect(Collectors.toSet());
         for (InstanceFacts each : facts.instances()) {
-            if (undrained.contains(each.key()) || !Collections.disjoint(undrained, each.otherKeys())) {
+            if (keys.contains(each.key().canonical())
+                    || each.otherKeys().stream().map(InstanceKey::canonical).anyMatch(keys::contains)) {
                 if (!each.drains().isEmpty()) {
                     causes.add("drained: another drain has them");
                 } else if (!each.effective().isEnabled()) {

@@ -37,7 +37,7 @@ final class DrainList {
         for (DurableDrains.Entry entry : context.drains().entries(scope::has)) {
             for (Drain own : entry.drains()) {
                 Drain shown = held.stream()
-                        .filter(each -> each.selector().equals(own.selector())
+                        .filter(each -> each.selector().isSame(own.selector())
                                 && each.scope().has(entry.service(), entry.key()))
                         .findFirst()
                         .orElse(own);

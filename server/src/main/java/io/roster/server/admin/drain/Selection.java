@@ -17,6 +17,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -143,6 +144,24 @@ record Selection(
                 key);
     }
 
+    /** This selection with its host in the spellings that drains in its scope have; as it is if there is none. */
+    List<Selection> asStored(DurableDrains drains) {
+        if (drain.selector().by() != Drain.By.IP) {
+            return List.of(this);
+        }
+        List<Selection> stored = Stream.concat(
+                        drains.held().stream().filter(each -> each.scope().overlaps(drain.scope())),
+                        drains.entries(drain.scope()::has).stream()
+                                .filter(entry -> drain.scope().has(entry.service(), entry.key()))
+                                .flatMap(entry -> entry.drains().stream()))
+                .map(Drain::selector)
+                .filter(drain.selector()::isSame)
+                .distinct()
+                .map(spelled -> new Selection(drain.withSelector(spelled), null, null))
+                .toList();
+        return stored.isEmpty() ? List.of(this) : stored;
+    }
+
     boolean covers(ServiceName name) {
         return service == null ? drain.scope().has(name) : service.equals(name);
     }
@@ -161,7 +180,7 @@ record Selection(
 
     /** Whether one of some drains has this selector. */
     boolean isAmong(List<Drain> drains) {
-        return drains.stream().anyMatch(each -> each.selector().equals(drain.selector()));
+        return drains.stream().anyMatch(each -> each.selector().isSame(drain.selector()));
     }
 
     /** The zones or applications in a service that differ from the selected one only in case or blanks. */

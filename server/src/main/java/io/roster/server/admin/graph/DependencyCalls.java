@@ -24,6 +24,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Role;
+import io.roster.server.text.Host;
 import io.roster.server.transport.grpc.ProtectedService;
 import java.util.Comparator;
 import java.util.List;
@@ -148,7 +149,7 @@ public final class DependencyCalls implements Feature {
                 .setNamespace(facts.service().namespace())
                 .addAllApps(values(facts, InstanceFacts::application))
                 .addAllZones(values(facts, facts::zoneOf))
-                .addAllIps(values(facts, each -> each.key().ip()))
+                .addAllIps(values(facts, each -> Host.canonical(each.key().ip())))
                 .build();
     }
 

@@ -15,6 +15,7 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Inheritance;
 import io.roster.server.push.SubscriptionView;
+import io.roster.server.text.Host;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -90,13 +91,13 @@ final class LocalEdges {
     }
 
     private Set<Client> possibleOwners() {
-        Set<String> hosts = context.registry().facts(source).join().instances().stream()
-                .map(each -> each.registered().key().ip())
+        Set<Host> hosts = context.registry().facts(source).join().instances().stream()
+                .map(each -> Host.of(each.registered().key().ip()))
                 .collect(Collectors.toSet());
         return context.clients().after("").stream()
                 .filter(client -> client.subscriptionCount() > 0)
                 .filter(client -> client.registrationCount() == 0
-                        ? hosts.contains(client.info().ownHost())
+                        ? hosts.contains(Host.of(client.info().ownHost()))
                         : SubscriberServices.registeredBy(client).stream()
                                 .anyMatch(each -> each.service().equals(source)))
                 .collect(Collectors.toSet());

@@ -10,6 +10,7 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.ScannedService;
+import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,7 +28,7 @@ final class SubscriberServices {
 
     private static final Set<String> NACOS_PROTOCOLS = Set.of("nacos", "http");
 
-    private final ListMultimap<String, Registration> byAddress;
+    private final ListMultimap<Host, Registration> byAddress;
 
     /** The addresses from which clients of other hosts connect. */
     private final Set<String> proxies;
@@ -48,9 +49,9 @@ final class SubscriberServices {
 
     /** Waits for a scan of the registry, unless each of the subscribers has registrations. */
     SubscriberServices(AdminContext context, Stream<Client> subscribers) {
-        Set<String> hosts = subscribers
+        Set<Host> hosts = subscribers
                 .filter(each -> each.registrationCount() == 0)
-                .map(each -> each.info().ownHost())
+                .map(each -> Host.of(each.info().ownHost()))
                 .collect(Collectors.toSet());
         List<Registration> instances = hosts.isEmpty()
                 ? List.of()
@@ -81,7 +82,7 @@ final class SubscriberServices {
             return Match.of(registeredBy(subscriber), Evidence.CONNECTION);
         }
         ClientInfo info = subscriber.info();
-        List<Registration> near = byAddress.get(info.ownHost()).stream()
+        List<Registration> near = byAddress.get(Host.of(info.ownHost())).stream()
                 .filter(each -> each.service().namespace().equals(namespace))
                 .filter(each -> agree(subscriber.principal(), each.client().principal()))
                 .filter(each -> ClientInfo.isAppName(info.app()) ? hasName(each, info.app()) : mayOwn(info, each))
@@ -92,8 +93,8 @@ final class SubscriberServices {
     }
 
     /** A client knows nothing of a corrected address. */
-    private static String address(Registration instance) {
-        return instance.sent().key().ip();
+    private static Host address(Registration instance) {
+        return Host.of(instance.sent().key().ip());
     }
 
     /** An unknown value agrees with any other. */
@@ -116,7 +117,9 @@ final class SubscriberServices {
     /** A Dubbo application registers many services with one port. */
     private static boolean isOneApplication(List<Registration> instances) {
         return isOne(instances.stream().map(Registration::application))
-                || isOne(instances.stream().map(each -> each.instance().key()).map(key -> key.ip() + ':' + key.port()));
+                || isOne(instances.stream()
+                        .map(each -> each.instance().key())
+                        .map(key -> Host.canonical(key.ip()) + ':' + key.port()));
     }
 
     private static boolean isOne(Stream<String> values) {

@@ -9,8 +9,10 @@ import com.google.common.collect.Multimaps;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,12 +23,12 @@ import java.util.stream.Stream;
 final class InstanceOwners {
 
     private final ListMultimap<String, ListenerIdentity> byProcess;
-    private final ListMultimap<String, ListenerIdentity> byAddress;
+    private final ListMultimap<Host, ListenerIdentity> byAddress;
 
     InstanceOwners(Set<ListenerIdentity> listeners) {
         byProcess = Multimaps.index(
                 Iterables.filter(listeners, each -> !each.process().isEmpty()), ListenerIdentity::process);
-        byAddress = Multimaps.index(listeners, ListenerIdentity::address);
+        byAddress = Multimaps.index(listeners, each -> Host.of(each.address()));
     }
 
     Set<String> processes() {
@@ -34,7 +36,7 @@ final class InstanceOwners {
     }
 
     Set<String> addresses() {
-        return byAddress.keySet();
+        return byAddress.values().stream().map(ListenerIdentity::address).collect(Collectors.toSet());
     }
 
     ListMultimap<ListenerIdentity, ObservedInstance> group(Stream<ObservedInstance> instances) {
@@ -49,7 +51,8 @@ final class InstanceOwners {
         if (byProcess.containsKey(instance.getClientProcess())) {
             return byProcess.get(instance.getClientProcess());
         }
-        return byAddress.get(byAddress.containsKey(instance.getIp()) ? instance.getIp() : instance.getClientAddress());
+        Host host = Host.of(instance.getIp());
+        return byAddress.get(byAddress.containsKey(host) ? host : Host.of(instance.getClientAddress()));
     }
 
     private static boolean mayOwn(ListenerIdentity listener, ObservedInstance instance) {

@@ -23,11 +23,13 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.storage.StoredMapper;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** This server's part of an {@link Observation}. Only the server of a client knows its address and process. Thread: any. */
@@ -62,7 +64,7 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
     CompletableFuture<ObservedInstances> instances(ObserveInstancesRequest request) {
         Filter filter = new Filter(
                 Set.copyOf(request.getNamespacesList()),
-                Set.copyOf(request.getAddressesList()),
+                request.getAddressesList().stream().map(Host::of).collect(Collectors.toSet()),
                 Set.copyOf(request.getProcessesList()));
         CompletableFuture<List<ObservedInstance>> deregistered = request.hasDeregisteredSinceMs()
                 ? deregistered(filter, request.getDeregisteredSinceMs())
@@ -77,16 +79,16 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
                         configs.searches());
     }
 
-    private record Filter(Set<String> namespaces, Set<String> addresses, Set<String> processes) {
+    private record Filter(Set<String> namespaces, Set<Host> addresses, Set<String> processes) {
 
         boolean matches(ServiceName service) {
             return namespaces.contains(service.namespace());
         }
 
         boolean matches(InstanceKey instance, ClientInfo client) {
-            return addresses.contains(instance.ip())
+            return addresses.contains(Host.of(instance.ip()))
                     || processes.contains(client.process())
-                    || addresses.contains(client.ownHost());
+                    || addresses.contains(Host.of(client.ownHost()));
         }
     }
 

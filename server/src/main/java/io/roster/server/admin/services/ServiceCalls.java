@@ -22,6 +22,7 @@ import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -148,18 +149,17 @@ public final class ServiceCalls {
 
     private ConfigureService configuration(SetServiceRequest request) {
         ServiceDeclaration declaration = request.getDeclaration();
+        Map<String, String> declared = AddressRules.canonical(declaration.getMetadataMap());
         return new ConfigureService(
                 decoder.service(request.getService()),
                 request.hasProtectionThreshold()
                         ? (Double) decoder.limits().threshold(request.getProtectionThreshold())
                         : null,
                 request.hasHealthCheck() ? (Boolean) request.getHealthCheck() : null,
-                request.hasDeclaration()
-                        ? ReleasedForm.withoutRules(metadata("metadata", declaration.getMetadataMap()))
-                        : null,
+                request.hasDeclaration() ? ReleasedForm.withoutRules(metadata("metadata", declared)) : null,
                 metadata("selector", declaration.getSelectorMap()),
                 // Clients turn a rule off by leaving its key out.
-                request.hasDeclaration() ? ReleasedForm.allRulesIn(declaration.getMetadataMap()) : Map.of(),
+                request.hasDeclaration() ? ReleasedForm.allRulesIn(declared) : Map.of(),
                 request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
     }
 

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DeregisterInstanceRequest;
 import io.roster.proto.v1.DeregisterInstanceResponse;
 import io.roster.proto.v1.InstanceKey;
+import io.roster.server.text.Host;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -26,6 +27,28 @@ final class DeregisterCommand extends ServerCommand {
         if (!InstanceArgument.isAmong(key, clusters)) {
             throw new CommandException("not found: instance " + instance.text(key));
         }
+        boolean isUnconfirmed = false;
+        DeregisterInstanceResponse answer = DeregisterInstanceResponse.getDefaultInstance();
+        for (String spelling : spellings(server, key)) {
+            answer = deregister(server, key.toBuilder().setIp(spelling).build());
+            isUnconfirmed |= answer.getUnconfirmed();
+        }
+        print(
+                answer.toBuilder().setUnconfirmed(isUnconfirmed).build(),
+                isUnconfirmed ? "Deregistered. Not all subscribers have confirmed it yet." : "Deregistered.",
+                out);
+    }
+
+    /** A deregistration needs the registered spelling. Under an address rule, the server finds the instance itself. */
+    private List<String> spellings(Connection server, InstanceKey key) {
+        return InstanceArgument.registered(server, instance.service(), key).stream()
+                .filter(each -> InstanceArgument.isAmong(key, List.of(each.getCluster())))
+                .map(each -> Host.same(each.getIp(), key.getIp()) ? each.getIp() : key.getIp())
+                .distinct()
+                .toList();
+    }
+
+    private DeregisterInstanceResponse deregister(Connection server, InstanceKey key) {
         DeregisterInstanceRequest.Builder request = DeregisterInstanceRequest.newBuilder()
                 .setService(instance.service())
                 .setInstance(key);
@@ -33,14 +56,8 @@ final class DeregisterCommand extends ServerCommand {
             try {
                 DeregisterInstanceResponse answer = server.registry()
                         .deregisterInstance(request.setEphemeral(isEphemeral).build());
-                if (!InstanceArgument.isAmong(key, InstanceArgument.clusters(server, instance.service(), key))) {
-                    print(
-                            answer,
-                            answer.getUnconfirmed()
-                                    ? "Deregistered. Not all subscribers have confirmed it yet."
-                                    : "Deregistered.",
-                            out);
-                    return;
+                if (!spellings(server, key).contains(key.getIp())) {
+                    return answer;
                 }
             } catch (StatusRuntimeException refusal) {
                 // NOT_FOUND: it is of another kind.

@@ -7,8 +7,8 @@ import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.SearchRequest;
 import io.roster.proto.v1.ServiceRef;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.text.Endpoint;
+import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Mixin;
@@ -65,8 +65,9 @@ final class InstanceArgument {
 
     /** The IP address in a URL or before a port. Any other text, such as a name, is returned as it is. */
     static String host(String text) {
-        Endpoint parsed = IpNetwork.literal(text) == null ? Endpoint.parseLogged(text) : null;
-        return parsed == null || IpNetwork.literal(parsed.host()) == null ? text : parsed.host();
+        Endpoint parsed = Endpoint.parseLogged(text);
+        boolean isWhole = Host.address(text) != null && !text.startsWith("[");
+        return isWhole || parsed == null || Host.address(parsed.host()) == null ? text : parsed.host();
     }
 
     private static int port(Endpoint address) {
@@ -94,10 +95,20 @@ final class InstanceArgument {
         return clusters.contains(key.getCluster().isEmpty() ? DEFAULT_CLUSTER : key.getCluster());
     }
 
-    /** The clusters in which an address is registered. Other calls leave disabled instances out, or need an operator. */
+    /** The clusters in which an address is registered. */
     static List<String> clusters(Connection server, ServiceRef service, InstanceKey key) {
+        return registered(server, service, key).stream()
+                .map(InstanceKey::getCluster)
+                .distinct()
+                .toList();
+    }
+
+    /** The listed keys of the instances at an address. Other calls leave disabled instances out, or need an operator. */
+    static List<InstanceKey> registered(Connection server, ServiceRef service, InstanceKey key) {
+        // Servers up to 0.4 compare strings, so brackets that belong to the host stay.
+        String host = key.getIp().contains(":") ? '[' + key.getIp() + ']' : key.getIp();
         SearchRequest.Builder request = SearchRequest.newBuilder()
-                .setText(Table.address(key))
+                .setText(host + ':' + key.getPort())
                 .setNamespace(service.getNamespace().isEmpty() ? "public" : service.getNamespace())
                 .setGroup(service.getGroup().isEmpty() ? "DEFAULT_GROUP" : service.getGroup());
         return SearchCommand.pages(server, request).stream()
@@ -105,8 +116,7 @@ final class InstanceArgument {
                 .filter(found -> found.getSummary().getService().getName().equals(service.getName()))
                 .flatMap(found -> found.getInstancesList().stream())
                 .filter(found -> found.getKey().getPort() == key.getPort())
-                .map(found -> found.getKey().getCluster())
-                .distinct()
+                .map(found -> found.getKey())
                 .toList();
     }
 
@@ -139,6 +149,9 @@ final class InstanceArgument {
     }
 
     static String text(ServiceRef service, String address, String cluster) {
-        return ServiceArgument.text(service) + ' ' + address + (cluster.isEmpty() ? "" : " --cluster " + cluster);
+        return ServiceArgument.text(service)
+                + ' '
+                + (address.startsWith("[") ? SelectingCommand.quoted(address) : address)
+                + (cluster.isEmpty() ? "" : " --cluster " + cluster);
     }
 }

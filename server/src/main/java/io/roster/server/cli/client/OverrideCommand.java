@@ -7,6 +7,7 @@ import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.SetOverrideRequest;
+import io.roster.server.text.Host;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -93,8 +94,9 @@ final class OverrideCommand extends ServerCommand {
                 .getOverridesList()
                 .stream()
                 .map(InstanceOverride::getInstance)
-                .filter(each -> each.getIp().equals(key.getIp()) && each.getPort() == key.getPort())
+                .filter(each -> each.getPort() == key.getPort() && Host.same(each.getIp(), key.getIp()))
                 .map(InstanceKey::getCluster)
+                .distinct()
                 .toList();
         return clusters.isEmpty()
                 ? InstanceArgument.find(server, instance.service(), key)

@@ -199,10 +199,13 @@ abstract class SelectingCommand extends ServerCommand {
                 + (scope.getCluster().isEmpty() ? "" : " --cluster " + scope.getCluster());
     }
 
-    /** Clients choose the value. Unquoted, a "#" or ";" in it would cut the scope off a pasted command. */
     private static String option(Enum<?> by, String value) {
-        return "--" + by.name().toLowerCase(Locale.ROOT) + ' '
-                + (value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'");
+        return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + quoted(value);
+    }
+
+    /** Clients choose the value. Unquoted, a "#" or ";" in it would cut a pasted command off, and "[" begins a pattern. */
+    static String quoted(String value) {
+        return value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 
     final void print(DrainEffect effect, PrintWriter out) {

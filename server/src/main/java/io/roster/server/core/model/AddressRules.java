@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,7 @@ public record AddressRules(NetworkMap ofServer) {
     public static final String EXPECTED = "comma-separated rules such as 172.17.0.0/16=connection,10.0.0.7=10.1.0.7";
 
     private static final String CONNECTION = "connection";
+    private static final Pattern WORD = Pattern.compile("[^,=/\\s]+");
 
     /** Reads rules; null if they are not valid. */
     public static @Nullable NetworkMap parse(String text) {
@@ -30,7 +35,16 @@ public record AddressRules(NetworkMap ofServer) {
 
     /** Typed rules in the spelling that servers of all versions read. */
     public static String canonical(String typed) {
-        return typed.replaceAll("(?i)" + CONNECTION, CONNECTION);
+        return WORD.matcher(typed)
+                .replaceAll(word -> Matcher.quoteReplacement(
+                        word.group().equalsIgnoreCase(CONNECTION) ? CONNECTION : Host.bare(word.group())));
+    }
+
+    /** The metadata of a request about a service, with its rules in that spelling. */
+    public static Map<String, String> canonical(Map<String, String> metadata) {
+        Map<String, String> result = new LinkedHashMap<>(metadata);
+        result.computeIfPresent(TrafficRules.ADDRESSES, (key, typed) -> canonical(typed));
+        return result;
     }
 
     /** Whether there is a rule for a service. */
@@ -50,7 +64,7 @@ public record AddressRules(NetworkMap ofServer) {
         String value = settings.policy().addresses().valueOf(key.ip());
         value = value.isEmpty() ? ofServer.valueOf(key.ip()) : value;
         String ip = value.equals(CONNECTION) ? Text.host(from) : value;
-        return ip.isEmpty() || ip.equals(key.ip()) ? key : new InstanceKey(ip, key.port(), key.cluster());
+        return ip.isEmpty() || Host.same(ip, key.ip()) ? key : new InstanceKey(ip, key.port(), key.cluster());
     }
 
     /** The same for an ephemeral instance. One that is corrected already, and a copy, stay as they are. */
@@ -71,7 +85,7 @@ public record AddressRules(NetworkMap ofServer) {
     /** An ephemeral instance that a server has saved or replicated. Never for a request. */
     public static Instance decoded(Instance stored) {
         String ip = stored.metadata().get(REGISTERED);
-        return ip == null || Copies.isCopy(stored) || IpNetwork.literal(ip) == null ? stored : stored.withSentIp(ip);
+        return ip == null || Copies.isCopy(stored) || Host.address(ip) == null ? stored : stored.withSentIp(ip);
     }
 
     /** An instance without the key if its client has written it: {@link #decoded} would trust it. */

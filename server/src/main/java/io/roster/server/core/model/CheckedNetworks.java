@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Host;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -95,7 +96,7 @@ public final class CheckedNetworks {
      * loopback addresses are allowed, the only name is localhost: the server asks no name server about others.
      */
     public boolean allows(String host) {
-        InetAddress address = IpNetwork.literal(host);
+        InetAddress address = Host.address(host);
         return address == null ? !isLoopbackOnly || host.equalsIgnoreCase("localhost") : allows(address);
     }
 }

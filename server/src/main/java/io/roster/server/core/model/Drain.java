@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Host;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operator's order to keep instances out of traffic. It is independent of their overrides. Immutable.
@@ -34,10 +36,44 @@ public record Drain(
         }
     }
 
-    /** Selects instances. */
-    public record Selector(By by, String value) {
+    /** Selects instances. The Raft log compares selectors with {@code equals}, as all releases do; other code asks {@link #isSame}. */
+    public static final class Selector {
 
         public static final Selector INSTANCE = new Selector(By.INSTANCE, "");
+
+        private final By by;
+        private final String value;
+        private final String canonical;
+
+        public Selector(By by, String value) {
+            this.by = by;
+            this.value = value;
+            this.canonical = by == By.IP ? Host.canonical(value) : value;
+        }
+
+        public By by() {
+            return by;
+        }
+
+        /** The value as the operator has spelled it. */
+        public String value() {
+            return value;
+        }
+
+        /** Whether both select the same instances. */
+        public boolean isSame(Selector other) {
+            return by == other.by && canonical.equals(other.canonical);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Selector selector && by == selector.by && value.equals(selector.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * by.hashCode() + value.hashCode();
+        }
 
         @Override
         public String toString() {
@@ -93,13 +129,13 @@ public record Drain(
     /**
      * Whether the selector and the scope match an instance. The drain of a single instance matches none.
      *
-     * @param registered the key as the client has sent it
-     * @param listedIp the address that consumers see
+     * @param registered the key that the client has sent, {@link InstanceKey#canonical}
+     * @param listed the key that consumers see, also canonical
      */
-    public boolean matches(ServiceName service, InstanceKey registered, String listedIp, String zone, String app) {
+    public boolean matches(ServiceName service, InstanceKey registered, InstanceKey listed, String zone, String app) {
         return scope.has(service, registered)
                 && switch (selector.by) {
-                    case IP -> selector.value.equals(listedIp) || selector.value.equals(registered.ip());
+                    case IP -> selector.canonical.equals(listed.ip()) || selector.canonical.equals(registered.ip());
                     case ZONE -> selector.value.equals(zone);
                     case APP -> selector.value.equals(app);
                     case INSTANCE -> false;
@@ -110,6 +146,10 @@ public record Drain(
     public Drain repeatedAs(Drain next) {
         Drain kept = next.reason.isEmpty() && sinceMs != 0 ? this : next;
         return new Drain(selector, scope, kept.author, kept.reason, kept.sinceMs, isHeld || next.isHeld, keepsListed);
+    }
+
+    public Drain withSelector(Selector other) {
+        return new Drain(other, scope, author, reason, sinceMs, isHeld, keepsListed);
     }
 
     public Drain withoutHold() {

@@ -37,7 +37,7 @@ public record InstanceFacts(
 
     /** Whether a request may mean this instance by a key. */
     public boolean isNamed(InstanceKey name) {
-        return key().equals(name) || otherKeys.contains(name);
+        return key().isSame(name) || otherKeys.stream().anyMatch(name::isSame);
     }
 
     /** The instance with its health, its override and its drains; it may be disabled. */

@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
-/** Identifies an instance within its service. {@link Limits#key} creates a key from a request and checks the values. */
+import io.roster.server.text.Host;
+
+/**
+ * Identifies an instance within its service, in the spelling that its client has registered. Operators may use any other
+ * spelling; see {@link #isSame}. {@link Limits#key} creates a key from a request and checks the values.
+ */
 public final class InstanceKey implements Comparable<InstanceKey> {
 
     public static final String DEFAULT_CLUSTER = "DEFAULT";
@@ -36,6 +41,27 @@ public final class InstanceKey implements Comparable<InstanceKey> {
 
     public String cluster() {
         return cluster;
+    }
+
+    /** This key with the {@link Host#canonical} spelling; the same object if it has that. */
+    public InstanceKey canonical() {
+        String host = Host.canonical(ip);
+        return host.equals(ip) ? this : new InstanceKey(host, port, cluster);
+    }
+
+    /** Whether it has this address, in any spelling. */
+    public boolean isAt(String host, int otherPort) {
+        return port == otherPort && Host.same(ip, host);
+    }
+
+    /** Whether both have the same address, in any spelling and cluster. */
+    public boolean isAt(InstanceKey other) {
+        return isAt(other.ip, other.port);
+    }
+
+    /** Whether both have the same cluster and address, in any spelling. */
+    public boolean isSame(InstanceKey other) {
+        return cluster.equals(other.cluster) && isAt(other);
     }
 
     @Override

@@ -91,6 +91,7 @@ public record Listing(
         return entries.stream()
                 .filter(each -> each.facts().isNamed(key))
                 .min(Comparator.comparing((Entry each) -> each.seen() == null)
+                        .thenComparing(each -> !each.facts().key().isSame(key))
                         .thenComparing(each -> !each.facts().key().equals(key)))
                 .orElse(null);
     }

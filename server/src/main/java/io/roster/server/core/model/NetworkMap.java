@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Host;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +47,7 @@ public final class NetworkMap {
 
     /** The value of the smallest network that contains an address; empty if there is none, and for a host name. */
     public String valueOf(String ip) {
-        InetAddress address = entries.isEmpty() ? null : IpNetwork.literal(ip);
+        InetAddress address = entries.isEmpty() ? null : Host.address(ip);
         if (address != null) {
             for (Map.Entry<IpNetwork, String> entry : entries) {
                 if (entry.getKey().contains(address)) {

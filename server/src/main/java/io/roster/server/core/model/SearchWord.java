@@ -2,18 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Host;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A word that people search for, in names of services and in what instances have. Case does not count. Immutable. */
 public final class SearchWord {
 
-    private static final Pattern ADDRESS = Pattern.compile("(?:\\[(.+)]|([^:]*)):([0-9]{1,5})");
+    private static final Pattern ADDRESS = Pattern.compile("(.*):([0-9]{1,5})");
 
     private final String text;
 
-    /** The address that an instance must have; empty if any, or if the word is no whole address. */
-    private final String ip;
+    /** The {@link Host#canonical} host in the word; empty if it has only a port. */
+    private final String host;
 
     /** Negative if the word has none. */
     private final int port;
@@ -22,12 +23,17 @@ public final class SearchWord {
 
     public SearchWord(String text) {
         Matcher address = ADDRESS.matcher(text);
-        boolean hasPort = address.matches();
+        boolean isIp = Host.address(text) != null;
+        boolean hasPort = !isIp
+                && address.matches()
+                && (address.group(1).indexOf(':') < 0
+                        || text.startsWith("[")
+                        || Host.address(address.group(1)) != null);
         this.text = text;
-        this.isAddress = hasPort || IpNetwork.literal(text) != null;
-        this.ip = hasPort ? address.group(address.group(1) == null ? 2 : 1) : isAddress ? text : "";
+        this.isAddress = hasPort || isIp;
+        this.host = Host.canonical(hasPort ? address.group(1) : text);
         this.port =
-                hasPort ? Integer.parseInt(address.group(3)) : text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
+                hasPort ? Integer.parseInt(address.group(2)) : text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
     }
 
     public boolean isIn(String name) {
@@ -38,9 +44,9 @@ public final class SearchWord {
     public boolean matches(Instance instance, String app) {
         InstanceKey key = instance.key();
         if (isAddress) {
-            return (ip.isEmpty() || key.ip().equalsIgnoreCase(ip)) && (port < 0 || key.port() == port);
+            return (port < 0 || key.port() == port) && (host.isEmpty() || host.equals(Host.canonical(key.ip())));
         }
-        if (key.port() == port || key.ip().regionMatches(true, 0, text, 0, text.length()) || isIn(app)) {
+        if (key.port() == port || begins(key.ip()) || isIn(app)) {
             return true;
         }
         int equals = text.indexOf('=');
@@ -50,6 +56,11 @@ public final class SearchWord {
         }
         return !instance.metadata().isEmpty()
                 && instance.metadata().values().stream().anyMatch(this::isIn);
+    }
+
+    private boolean begins(String ip) {
+        return ip.regionMatches(true, 0, text, 0, text.length())
+                || (ip.startsWith("[") && ip.regionMatches(true, 1, text, 0, text.length()));
     }
 
     private static boolean contains(String whole, String part) {

@@ -19,10 +19,10 @@ public record ServiceFacts(
         Zones zones,
         List<InstanceFacts> instances,
         @Nullable ServiceFacts parent) {
-    /** Its own instances that a key names: the one listed there, else all that have it as another name. */
+    /** Its own instances that a key names in any spelling: those listed there, else all that have it as another name. */
     public List<InstanceFacts> named(InstanceKey key) {
         List<InstanceFacts> exact =
-                instances.stream().filter(each -> each.key().equals(key)).toList();
+                instances.stream().filter(each -> each.key().isSame(key)).toList();
         return exact.isEmpty()
                 ? instances.stream().filter(each -> each.isNamed(key)).toList()
                 : exact;
@@ -36,7 +36,11 @@ public record ServiceFacts(
     /** Whether the selector and the scope of a drain match an instance. */
     public boolean matches(Drain drain, InstanceFacts instance) {
         return drain.matches(
-                service, instance.registered().key(), instance.key().ip(), zoneOf(instance), instance.application());
+                service,
+                instance.registered().key().canonical(),
+                instance.key().canonical(),
+                zoneOf(instance),
+                instance.application());
     }
 
     /** The facts whose instances consumers get: these, or those of an ancestor while no instance is enabled. */

@@ -5,14 +5,13 @@ package io.roster.server.core.state;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientRegistration;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
-import java.net.InetAddress;
+import io.roster.server.text.Host;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -41,7 +40,7 @@ public final class CallerLists {
     private volatile boolean isUsed;
 
     /** The zone of the instances on each host; empty if they have several. */
-    private volatile Map<String, String> zoneOfHost = Map.of();
+    private volatile Map<Host, String> zoneOfHost = Map.of();
 
     /** {@link Registry#changes} at the last scan. Confined to the loop that refreshes, like the next field. */
     private long scanned = -1;
@@ -122,7 +121,7 @@ public final class CallerLists {
 
     /** The zone of the callers with an IP address, or empty. */
     public String zoneAt(String host) {
-        String zone = zoneOfHost.getOrDefault(host, "");
+        String zone = zoneOfHost.getOrDefault(Host.of(host), "");
         return zone.isEmpty() ? registry.traffic().zones().networks().valueOf(host) : zone;
     }
 
@@ -144,25 +143,18 @@ public final class CallerLists {
         }
         scanned = registry.changes();
         nextScanMs = registry.nowMs() + 1_000 * registry.stats().claims() / SCANNED_PER_SECOND;
-        Map<String, String> found = new ConcurrentHashMap<>();
+        Map<Host, String> found = new ConcurrentHashMap<>();
         var unused = ScannedService.scan(
                         registry,
                         (service, none) -> service.claims().forEach(claim -> {
                             String zone = registry.traffic().zones().of(claim.instance());
                             if (!zone.isEmpty()) {
-                                found.merge(
-                                        asConnected(claim.instance().key().ip()), zone, (a, b) -> a.equals(b) ? a : "");
+                                found.merge(Host.of(claim.instance().key().ip()), zone, (a, b) -> a.equals(b) ? a : "");
                             }
                         }))
                 .thenRun(() -> {
                     zoneOfHost = found;
                     changed.run();
                 });
-    }
-
-    /** An IPv6 address in the spelling that connections have. */
-    private static String asConnected(String ip) {
-        InetAddress address = ip.indexOf(':') < 0 ? null : IpNetwork.literal(ip);
-        return address == null ? ip : address.getHostAddress();
     }
 }

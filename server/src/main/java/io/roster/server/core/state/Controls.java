@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The overrides and drains of one service. Each is stored under one key, and applies to the instances that have this key
- * as any of their names. Thread: the shard's loop, except for {@link #has}.
+ * as any of their names, in any spelling. Thread: the shard's loop, except for {@link #has} and {@link #stored}.
  */
 final class Controls {
 
@@ -27,12 +27,22 @@ final class Controls {
 
     private volatile Map<InstanceKey, List<Drain>> drains = Map.of();
 
+    private final Spellings spellings = new Spellings();
+
     /** The held drains whose scope has the service. */
     List<Drain> held = List.of();
 
-    /** Whether an override or a drain is stored under a key. */
+    /** Whether an override or a drain is stored under any spelling of a key. */
     boolean has(InstanceKey key) {
-        return overrides.containsKey(key) || drains.containsKey(key);
+        return !stored(key).isEmpty();
+    }
+
+    /** The spellings of a key that have an override or a drain. */
+    List<InstanceKey> stored(InstanceKey key) {
+        return spellings
+                .all(key)
+                .filter(each -> overrides.containsKey(each) || drains.containsKey(each))
+                .toList();
     }
 
     boolean isEmpty() {
@@ -51,30 +61,43 @@ final class Controls {
         drains = with(drains, key, all.isEmpty() ? null : all);
     }
 
-    private static <V> Map<InstanceKey, V> with(Map<InstanceKey, V> map, InstanceKey key, @Nullable V value) {
+    private <V> Map<InstanceKey, V> with(Map<InstanceKey, V> map, InstanceKey key, @Nullable V value) {
         Map<InstanceKey, V> changed = map.isEmpty() ? new ConcurrentHashMap<>(2) : map;
-        if (value == null) {
-            changed.remove(key);
-        } else {
-            changed.put(key, value);
+        V former = value == null ? changed.remove(key) : changed.put(key, value);
+        if ((former == null) != (value == null)) {
+            spellings.count(key, value == null ? -1 : 1);
         }
         return changed;
     }
 
-    /** The override of an instance. Values under its listed key come first. */
+    /** The override of an instance. Values under its listed key come first, and there those under its own spelling. */
     @Nullable
     InstanceOverride overrideOf(Registration claim) {
         if (overrides.isEmpty()) {
             return null;
         }
-        InstanceOverride result = overrides.get(claim.instance().key());
+        InstanceOverride result = withAllSpellings(null, claim.instance().key());
         for (InstanceKey key : claim.otherKeys()) {
-            InstanceOverride other = overrides.get(key);
-            if (other != null) {
-                result = result == null ? other : other.patchedWith(result);
-            }
+            result = withAllSpellings(result, key);
         }
         return result;
+    }
+
+    private @Nullable InstanceOverride withAllSpellings(@Nullable InstanceOverride first, InstanceKey key) {
+        InstanceOverride result = merged(first, overrides.get(key));
+        List<InstanceKey> others = spellings.others(key);
+        for (int i = 0; i < others.size(); i++) {
+            result = merged(result, overrides.get(others.get(i)));
+        }
+        return result;
+    }
+
+    private static @Nullable InstanceOverride merged(
+            @Nullable InstanceOverride first, @Nullable InstanceOverride next) {
+        if (first == null || next == null) {
+            return first == null ? next : first;
+        }
+        return next.patchedWith(first);
     }
 
     /** The own drains of an instance, and those of some held ones that match it. */
@@ -82,19 +105,28 @@ final class Controls {
         if (drains.isEmpty() && held.isEmpty()) {
             return List.of();
         }
-        InstanceKey listed = claim.instance().key();
-        Set<Drain> all = new LinkedHashSet<>(drains.getOrDefault(listed, List.of()));
-        claim.otherKeys().forEach(key -> all.addAll(drains.getOrDefault(key, List.of())));
+        Set<Drain> all = new LinkedHashSet<>();
+        addDrains(claim.instance().key(), all);
+        claim.otherKeys().forEach(key -> addDrains(key, all));
         if (!held.isEmpty()) {
             String zone = zones.of(InstanceFacts.effective(claim.instance(), false, overrideOf(claim), List.of()));
-            InstanceKey sent = claim.sent().key();
+            InstanceKey sent = claim.sent().key().canonical();
+            InstanceKey listed = claim.instance().key().canonical();
             held.stream()
-                    .filter(drain -> drain.matches(claim.service(), sent, listed.ip(), zone, claim.selectedApp()))
+                    .filter(drain -> drain.matches(claim.service(), sent, listed, zone, claim.selectedApp()))
                     .forEach(drain -> {
-                        all.removeIf(own -> !own.isHeld() && own.selector().equals(drain.selector()));
+                        all.removeIf(own -> !own.isHeld() && own.selector().isSame(drain.selector()));
                         all.add(drain);
                     });
         }
         return List.copyOf(all);
+    }
+
+    private void addDrains(InstanceKey key, Set<Drain> all) {
+        all.addAll(drains.getOrDefault(key, List.of()));
+        List<InstanceKey> others = spellings.others(key);
+        for (int i = 0; i < others.size(); i++) {
+            all.addAll(drains.getOrDefault(others.get(i), List.of()));
+        }
     }
 }

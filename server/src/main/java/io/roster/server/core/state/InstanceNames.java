@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.AddressRules;
@@ -18,13 +19,16 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.SlowStart;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +73,29 @@ public final class InstanceNames {
         return only == null ? named : new InstanceKey(only.instance().key().ip(), named.port(), named.cluster());
     }
 
+    /** The same for an operator, who may use another spelling than the application. */
+    public InstanceKey meantByOperator(ServiceName service, InstanceKey named, String from) {
+        ServiceState state = registry.shardOf(service).find(service);
+        Aliases aliases = aliases(service);
+        if (state == null || aliases == null) {
+            return named;
+        }
+        return meant(
+                service,
+                state.spellings()
+                        .all(named)
+                        .filter(each -> !aliases.at(each).isEmpty())
+                        .findFirst()
+                        .orElse(named),
+                from);
+    }
+
+    /** The spellings of a key that have an override or a drain. */
+    public List<InstanceKey> controlled(ServiceName service, InstanceKey key) {
+        ServiceState state = registry.shardOf(service).find(service);
+        return state == null ? List.of() : state.controls().stored(key);
+    }
+
     /** The claim that heartbeats keep at a listed key. Its client keeps its ID when a rule changes. */
     public ClaimKey leased(ServiceName service, InstanceKey listed, String from) {
         Aliases aliases = aliases(service);
@@ -86,7 +113,8 @@ public final class InstanceNames {
     }
 
     /**
-     * The key under which the override and the drains of an instance are stored: the one that has some, else the listed one.
+     * The key under which the override and the drains of an instance are stored, apart from its spelling: the one that has
+     * some, else the listed one.
      *
      * @throws RegistryException FAILED_PRECONDITION if several hosts have registered the address
      */
@@ -95,11 +123,16 @@ public final class InstanceNames {
         if (state == null || state.controls().has(named)) {
             return named;
         }
-        List<Registration> claims = state.aliased(named);
+        List<Registration> claims = state.spellings()
+                .all(named)
+                .flatMap(each -> state.aliased(each).stream())
+                .toList();
         ServiceSnapshot list = state.list().snapshot();
-        if (!claims.isEmpty() && list.origin() == null && list.find(named) != null) {
+        if (!claims.isEmpty()
+                && list.origin() == null
+                && state.spellings().all(named).anyMatch(each -> list.find(each) != null)) {
             claims = claims.stream()
-                    .filter(claim -> claim.instance().key().equals(named))
+                    .filter(claim -> claim.instance().key().isSame(named))
                     .toList();
         }
         Registration only = only(named, claims);
@@ -109,15 +142,21 @@ public final class InstanceNames {
     /**
      * An operator's command with the stored keys, and without what a script has only copied from a list. Fails if it names
      * an inherited instance or an ambiguous address.
+     *
+     * @return one command for each spelling of the instance, because the Raft log compares strings; at least one
      */
     @SuppressWarnings("unchecked") // Each command keeps its class.
-    public <T extends @Nullable Object> CompletableFuture<RegistryCommand<T>> resolve(RegistryCommand<T> command) {
+    public <T extends @Nullable Object> CompletableFuture<List<RegistryCommand<T>>> resolve(
+            RegistryCommand<T> command) {
         ServiceName service = command.service();
         CompletableFuture<RegistryCommand<?>> checked = command instanceof SetOverride set
                         && (isCopied(set.patch()) || registry.snapshot(service).origin() != null)
                 ? registry.facts(service).thenApply(facts -> checked(set, facts))
                 : CompletableFuture.completedFuture(command);
-        return checked.thenApply(each -> (RegistryCommand<T>) (aliases(service) == null ? each : withStoredKeys(each)));
+        return checked.thenApply(each -> aliases(service) == null ? each : withStoredKeys(each))
+                .thenCompose(this::inAllSpellings)
+                .thenApply(all ->
+                        all.stream().map(each -> (RegistryCommand<T>) each).toList());
     }
 
     private static boolean isCopied(InstanceOverride patch) {
@@ -164,9 +203,54 @@ public final class InstanceNames {
         return command;
     }
 
+    private CompletableFuture<List<RegistryCommand<?>>> inAllSpellings(RegistryCommand<?> command) {
+        RegistryShard shard = registry.shardOf(command.service());
+        ServiceState state = shard.find(command.service());
+        if (state == null || keysOf(command).allMatch(key -> isOnlySpelling(state, key))) {
+            return CompletableFuture.completedFuture(List.of(command));
+        }
+        return CompletableFuture.supplyAsync(() -> inAllSpellings(state, command), shard.loop()::execute);
+    }
+
+    private static Stream<InstanceKey> keysOf(RegistryCommand<?> command) {
+        if (command instanceof SetOverride set) {
+            return Stream.of(set.key());
+        } else if (command instanceof RemoveOverride remove) {
+            return Stream.of(remove.key());
+        } else if (command instanceof SetHealth health) {
+            return Stream.of(health.key());
+        }
+        return command instanceof EditMetadata edit && edit.only() != null ? edit.only().stream() : Stream.empty();
+    }
+
+    private static boolean isOnlySpelling(ServiceState state, InstanceKey key) {
+        return state.spellings().others(key).isEmpty()
+                && state.controls().stored(key).stream().allMatch(key::equals);
+    }
+
+    /** Called on the shard's loop. */
+    private static List<RegistryCommand<?>> inAllSpellings(ServiceState state, RegistryCommand<?> command) {
+        ServiceName service = command.service();
+        Stream<InstanceKey> keys = keysOf(command).flatMap(key -> state.storedSpellings(key).stream());
+        List<RegistryCommand<?>> all = new ArrayList<>();
+        if (command instanceof SetOverride set) {
+            keys.forEach(key -> all.add(new SetOverride(service, key, set.patch(), set.condition())));
+        } else if (command instanceof RemoveOverride remove) {
+            keys.forEach(key -> all.add(new RemoveOverride(service, key, remove.expectedRevision())));
+        } else if (command instanceof EditMetadata edit) {
+            all.add(new EditMetadata(service, keys.collect(Collectors.toSet()), edit.edit(), edit.entries()));
+        } else if (command instanceof SetHealth health) {
+            state.named(health.key())
+                    .map(Registration::instance)
+                    .filter(Instance::isPersistent)
+                    .forEach(each -> all.add(new SetHealth(service, each.key(), health.isHealthy())));
+        }
+        return all.isEmpty() ? List.of(command) : all;
+    }
+
     private static @Nullable Registration only(InstanceKey named, List<Registration> claims) {
         List<String> ips = claims.stream()
-                .map(claim -> claim.instance().key().ip())
+                .map(claim -> Host.canonical(claim.instance().key().ip()))
                 .distinct()
                 .sorted()
                 .limit(MAX_NAMED)

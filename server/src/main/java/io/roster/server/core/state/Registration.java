@@ -127,11 +127,15 @@ public final class Registration extends ClientRegistration implements ClientActi
         return otherKeys;
     }
 
-    /** Whether one of its keys has this address. */
+    /** Whether one of its keys has this address, in any spelling. */
     public boolean isAt(String ip, int port) {
-        return instance.key().port() == port
-                && (instance.key().ip().equals(ip)
-                        || otherKeys.stream().anyMatch(key -> key.ip().equals(ip)));
+        return instance.key().isAt(ip, port)
+                || (!otherKeys.isEmpty() && otherKeys.stream().anyMatch(key -> key.isAt(ip, port)));
+    }
+
+    /** Whether one of its keys has exactly this string as its host. */
+    public boolean hasSpelling(String ip) {
+        return Aliases.keys(this).anyMatch(key -> key.ip().equals(ip));
     }
 
     /** The application that drains select it by. */

@@ -323,22 +323,25 @@ public final class RegistryShard {
         return service == null ? List.of() : service.instances().sortedKeys();
     }
 
-    /** For each registered instance, the key of its override and its drains; see {@link InstanceNames#stored}. */
+    /** For each registered instance, the keys of its override and its drains; see {@link InstanceNames#stored}. */
     public List<InstanceKey> storedKeys(ServiceName name) {
         assert loop.inLoop();
         ServiceState service = find(name);
         return service == null
                 ? List.of()
-                : service.instances().newest().stream().map(service::storedKey).toList();
+                : service.instances().newest().stream()
+                        .flatMap(claim -> service.storedSpellings(service.storedKey(claim)).stream())
+                        .distinct()
+                        .toList();
     }
 
-    /** Whether a key is any of the names of a registered instance. */
+    /** Whether a key is any of the names of a registered instance, in any spelling. */
     public boolean isRegistered(ServiceName name, InstanceKey key) {
         assert loop.inLoop();
         ServiceState service = find(name);
         return service != null
                 && (service.instances().newest(key) != null
-                        || !service.aliased(key).isEmpty());
+                        || service.named(key).findAny().isPresent());
     }
 
     /** See {@link Registry#hold}. */

@@ -57,6 +57,9 @@ public final class ServiceState {
     /** Null until an address rule affects a registration. */
     private volatile @Nullable Aliases aliases;
 
+    /** Of all keys of all registrations. */
+    private final Spellings spellings = new Spellings();
+
     private @Nullable RecentRemovals recentRemovals;
     private volatile ServiceSettings settings = ServiceSettings.DEFAULT;
 
@@ -165,6 +168,7 @@ public final class ServiceState {
     }
 
     private void index(Registration claim) {
+        countSpellings(claim, 1);
         if (Aliases.isNeededFor(claim)) {
             Aliases present = Objects.requireNonNullElseGet(aliases, Aliases::new);
             present.add(claim);
@@ -173,9 +177,27 @@ public final class ServiceState {
     }
 
     private void unindex(Registration claim) {
+        countSpellings(claim, -1);
         if (aliases != null && Aliases.isNeededFor(claim)) {
             aliases.remove(claim);
         }
+    }
+
+    private void countSpellings(Registration claim, int more) {
+        spellings.count(claim.instance().key(), more);
+        for (int i = 0; i < claim.otherKeys().size(); i++) {
+            spellings.count(claim.otherKeys().get(i), more);
+        }
+    }
+
+    /** Any thread. */
+    Spellings spellings() {
+        return spellings;
+    }
+
+    /** The claims that have a key as any of their names, in any spelling. */
+    Stream<Registration> named(InstanceKey key) {
+        return spellings.all(key).flatMap(each -> Stream.concat(claims(each).stream(), aliased(each).stream()));
     }
 
     /** Any thread. */
@@ -199,10 +221,24 @@ public final class ServiceState {
         InstanceKey listed = claim.instance().key();
         return Aliases.keys(claim)
                 .filter(key -> controls.has(key)
-                        && aliased(key).stream()
-                                .allMatch(each -> each.instance().key().equals(listed)))
+                        && spellings
+                                .all(key)
+                                .flatMap(each -> aliased(each).stream())
+                                .allMatch(each -> each.instance().key().isSame(listed)))
                 .findFirst()
                 .orElse(listed);
+    }
+
+    /** The spellings of a key that have an override or a drain; else the registered ones; else the key itself. */
+    List<InstanceKey> storedSpellings(InstanceKey key) {
+        List<InstanceKey> found = controls.stored(key);
+        if (found.isEmpty()) {
+            found = spellings
+                    .all(key)
+                    .filter(each -> instances.newest(each) != null)
+                    .toList();
+        }
+        return found.isEmpty() ? List.of(key) : found;
     }
 
     /** Gives a claim what another server or an earlier run has decided. */
@@ -457,9 +493,7 @@ public final class ServiceState {
 
     private void beforeControl(InstanceKey key) {
         list.changes();
-        Stream.concat(claims(key).stream(), aliased(key).stream())
-                .filter(this::isNewest)
-                .forEach(this::beforeControl);
+        named(key).filter(this::isNewest).forEach(this::beforeControl);
     }
 
     private Controls ownControls() {

@@ -3,7 +3,7 @@
 package io.roster.server.protocol.dns;
 
 import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.IpNetwork;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -49,7 +49,7 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
         // An alias can have no other records (RFC 2181, 10.1).
         if (!isLocation
                 && instances.stream()
-                        .allMatch(instance -> IpNetwork.literal(instance.key().ip()) == null)) {
+                        .allMatch(instance -> Host.address(instance.key().ip()) == null)) {
             return aliases(instances);
         }
         return switch (type) {
@@ -65,7 +65,7 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
         Map<InetAddress, Double> weights = new LinkedHashMap<>();
 
         for (Instance instance : instances) {
-            InetAddress address = IpNetwork.literal(instance.key().ip());
+            InetAddress address = Host.address(instance.key().ip());
 
             if (address != null && type == typeOf(address)) {
                 weights.merge(address, instance.weight(), Double::sum);
@@ -93,7 +93,7 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
         double parts = Math.min(PARTS_OF_WEIGHT, MAX_WEIGHT / largest);
         List<RecordSet.Entry> entries = new ArrayList<>();
         for (Instance instance : instances) {
-            InetAddress address = IpNetwork.literal(instance.key().ip());
+            InetAddress address = Host.address(instance.key().ip());
             Name target = address == null ? host(instance.key().ip()) : zones.host(address);
             if (target != null) {
                 int weight = (int) Math.max(1, Math.round(instance.weight() * parts));

@@ -12,11 +12,11 @@ import io.roster.proto.xds.Locality;
 import io.roster.proto.xds.LocalityLbEndpoints;
 import io.roster.proto.xds.SocketAddress;
 import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.text.Host;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -65,7 +65,8 @@ final class EndpointList {
                             .setEndpoint(Endpoint.newBuilder()
                                     .setAddress(Address.newBuilder()
                                             .setSocketAddress(SocketAddress.newBuilder()
-                                                    .setAddress(instance.key().ip())
+                                                    .setAddress(Host.bare(
+                                                            instance.key().ip()))
                                                     .setPortValue(instance.key().port()))))
                             .setHealthStatus(instance.isHealthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY)
                             .setLoadBalancingWeight(weight(instance.weight() * parts)));
@@ -84,7 +85,7 @@ final class EndpointList {
     private static Collection<Instance> oneForEachAddress(List<Instance> listed) {
         Map<InetSocketAddress, Instance> merged = new LinkedHashMap<>();
         for (Instance instance : listed) {
-            InetAddress ip = IpNetwork.literal(instance.key().ip());
+            InetAddress ip = Host.address(instance.key().ip());
             if (ip != null && instance.weight() > 0) {
                 merged.merge(new InetSocketAddress(ip, instance.key().port()), instance, EndpointList::merged);
             }

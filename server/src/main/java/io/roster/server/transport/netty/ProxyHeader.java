@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.roster.server.client.ClientNetwork;
+import io.roster.server.text.Host;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +98,7 @@ final class ProxyHeader extends ByteToMessageDecoder {
             return true;
         }
         boolean isTcp = words.length == 6 && words[1].matches("TCP[46]") && words[4].matches("[0-9]{1,5}");
-        InetAddress source = isTcp ? ClientNetwork.literal(words[2]) : null;
+        InetAddress source = isTcp ? Host.address(words[2]) : null;
         if (source == null || Integer.parseInt(words[4]) > 65_535) {
             throw new ProtocolException("is malformed (expected: TCP4 or TCP6, two addresses and two ports)");
         }

@@ -18,11 +18,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HealthCheck;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.health.probe.Prober;
 import io.roster.server.loop.Threads;
+import io.roster.server.text.Host;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -79,8 +79,9 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     @Override
     public void probe(String host, int port, HealthCheck check, Consumer<ProbeResult> done) {
-        InetAddress address = IpNetwork.literal(host);
-        if (address != null) {
+        InetAddress address = Host.address(host);
+        // A link-local address needs its zone, which the JDK looks up.
+        if (address != null && !(address.isLinkLocalAddress() && host.contains("%"))) {
             connect(new Probe(new InetSocketAddress(address, port), check, done));
             return;
         }

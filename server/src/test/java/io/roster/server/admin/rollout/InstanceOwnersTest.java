@@ -12,8 +12,24 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InstanceOwnersTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2001:db8::7", "[2001:DB8:0:0:0:0:0:7]", "2001:db8::7%eth9"})
+    void aListenerOwnsTheInstanceAtItsAddressInAnySpelling(String registered) {
+        ListenerIdentity listener = new ListenerIdentity("public", "", "", "2001:db8:0:0:0:0:0:7", "");
+        ObservedInstance instance = ObservedInstance.newBuilder()
+                .setService(StoredMapper.name(new ServiceName("public", "g", "orders")))
+                .setIp(registered)
+                .build();
+
+        assertThat(new InstanceOwners(Set.of(listener))
+                        .group(Stream.of(instance))
+                        .get(listener))
+                .containsExactly(instance);
+    }
 
     @ParameterizedTest
     @CsvSource({"'','',true", "'',sdk-process,false", "orders,sdk-process,true"})

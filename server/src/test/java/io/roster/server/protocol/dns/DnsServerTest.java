@@ -28,6 +28,13 @@ class DnsServerTest {
     private final DnsFixture dns = new DnsFixture();
 
     @Test
+    void anAddressInBracketsOrWithAZoneIsNoHostName() {
+        dns.register("orders", "[2001:db8::1]:80", "2001:db8::2%if9:80");
+        assertThat(dns.records("orders.svc.roster", Type.AAAA))
+                .containsExactlyInAnyOrder("2001:db8:0:0:0:0:0:1", "2001:db8:0:0:0:0:0:2");
+    }
+
+    @Test
     void aServiceHasTheAddressesOfItsInstances() {
         dns.register("orders", "10.0.0.1:80", "10.0.0.1:81", "10.0.0.2:80", "2001:db8::1:80");
         Message answer = dns.answer("Orders.svc.ROSTER", Type.A);

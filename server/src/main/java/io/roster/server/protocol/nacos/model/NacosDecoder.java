@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.model;
 
 import com.google.common.collect.Maps;
+import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
@@ -107,7 +108,7 @@ public record NacosDecoder(Limits limits) {
 
     /** The same for a service, whose metadata may also turn traffic rules off. */
     public Map<String, String> serviceMetadata(String text) {
-        Map<String, String> all = entries(text);
+        Map<String, String> all = AddressRules.canonical(entries(text));
         Map<String, String> checked = new HashMap<>(all);
         Maps.filterValues(ReleasedForm.rulesIn(all), String::isEmpty)
                 .keySet()

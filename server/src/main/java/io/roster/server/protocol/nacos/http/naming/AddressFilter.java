@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.text.Host;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,6 @@ record AddressFilter(@Nullable String ip, @Nullable Integer port) {
     }
 
     private boolean accepts(String anIp, int aPort) {
-        return (ip == null || ip.equals(anIp)) && (port == null || port == aPort);
+        return (ip == null || Host.same(ip, anIp)) && (port == null || port == aPort);
     }
 }

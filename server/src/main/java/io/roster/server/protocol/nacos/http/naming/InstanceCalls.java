@@ -129,7 +129,11 @@ final class InstanceCalls extends NacosCalls {
      */
     private void answerWithoutRemoval(Exchange exchange, ServiceName service, InstanceKey key) {
         exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
-            ClaimView found = InstanceSearch.find(claims, key, false);
+            // Another spelling is the instance of another client.
+            List<ClaimView> spelled = claims.stream()
+                    .filter(claim -> claim.registration().hasSpelling(key.ip()))
+                    .toList();
+            ClaimView found = InstanceSearch.find(spelled, key, false);
             if (found == null) {
                 exchange.data("ok");
                 return;
@@ -154,7 +158,7 @@ final class InstanceCalls extends NacosCalls {
                             + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
         }
         boolean hasCluster = reader.hasCluster(exchange.parameters());
-        InstanceKey key = search.meant(exchange, service, instance.key());
+        InstanceKey key = search.meantByOperator(exchange, service, instance.key());
         exchange.answerWhen(
                 registry.inheritance().claims(service, each -> registry.claimsAt(each, key.ip(), key.port())),
                 claims -> {

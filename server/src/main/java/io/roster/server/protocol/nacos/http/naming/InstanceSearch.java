@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.http.naming;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.core.command.ClaimKey;
+import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -39,7 +40,8 @@ final class InstanceSearch extends NacosCalls {
         }
         for (ClientRegistration registration : client.registrations()) {
             if (registration instanceof Registration claim
-                    && isAt(leased.key(), claim.instance().key())
+                    && InstanceMatch.ADDRESS.isSame(
+                            leased.key(), claim.instance().key())
                     && claim.service().equals(service)) {
                 return claim.instance();
             }
@@ -55,7 +57,7 @@ final class InstanceSearch extends NacosCalls {
      */
     void find(Exchange exchange, ServiceName service, Consumer<Instance> then) {
         Parameters parameters = exchange.parameters();
-        InstanceKey key = meant(exchange, service, reader.key(parameters));
+        InstanceKey key = meantByOperator(exchange, service, reader.key(parameters));
         boolean hasCluster = reader.hasCluster(parameters);
         exchange.answerWhen(
                 registry.inheritance().claims(service, each -> registry.claimsAt(each, key.ip(), key.port())),
@@ -97,8 +99,11 @@ final class InstanceSearch extends NacosCalls {
                 : named;
     }
 
-    static boolean isAt(InstanceKey address, InstanceKey key) {
-        return key.port() == address.port() && key.ip().equals(address.ip());
+    /** The same for a request that reads or overrides an instance, and may use any spelling. */
+    InstanceKey meantByOperator(Exchange exchange, ServiceName service, InstanceKey named) {
+        return exchange.parameters().flag("ephemeral", true)
+                ? registry.instanceNames().meantByOperator(service, named, exchange.from())
+                : named;
     }
 
     /** The error for an instance that is not registered. It begins with the text of Nacos. */

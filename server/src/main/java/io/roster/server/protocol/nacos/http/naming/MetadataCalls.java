@@ -80,7 +80,7 @@ final class MetadataCalls extends NacosCalls {
 
     private InstanceKey find(ServiceName service, List<ClaimView> claims, InstanceBody named, String from) {
         InstanceKey key = registry.instanceNames()
-                .meant(service, reader.decoder().key(named.ip, named.port, named.cluster), from);
+                .meantByOperator(service, reader.decoder().key(named.ip, named.port, named.cluster), from);
         boolean hasCluster = !named.cluster.isEmpty();
         ClaimView found = InstanceSearch.find(claims, key, hasCluster);
         if (found == null) {

@@ -52,12 +52,12 @@ final class OverrideCalls extends NacosCalls {
         exchange.answerWhen(operator.services().overrides(exchange.caller(), service), overrides -> {
             List<InstanceKey> found = overrides.stream()
                     .map(DurableDrains.Entry::key)
-                    .filter(each -> hasCluster ? each.equals(key) : InstanceSearch.isAt(key, each))
+                    .filter(each -> hasCluster ? each.isSame(key) : each.isAt(key))
                     .toList();
             if (found.isEmpty()) {
                 throw NacosError.notFound(InstanceSearch.text(service, key) + " has no override");
             }
-            execute(exchange, new RemoveOverride(service, found.contains(key) ? key : found.get(0)));
+            execute(exchange, new RemoveOverride(service, found.stream().anyMatch(key::isSame) ? key : found.get(0)));
         });
     }
 }
