@@ -35,7 +35,8 @@ function Password() {
       <label>${t('Old password')}<input name="oldPassword" type="password" autocomplete="current-password" required /></label>
       <label>${t('New password')}<input name="newPassword" type="password" autocomplete="new-password" required /></label>
       <label>${t('Repeat password')}<input name="again" type="password" autocomplete="new-password" required /></label>
-    <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>`}</section>`;
+    <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>
+      <p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p>`}</section>`;
 }
 
 const GrantFields = () => html`
@@ -64,6 +65,7 @@ function Edit({ title, given = {}, roles, onClose }) {
     <${Form} submit=${save} button=${t('Save')}>
       <label>${t('Name')}<input name="name" defaultValue=${given.name} readonly=${Boolean(given.name)} required /></label>
       ${roles && html`<label>${t('Password')}<input name="password" type="password" autocomplete="new-password" required=${!given.name} placeholder=${given.name && t('unchanged')} /></label>
+        ${given.name && html`<p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p>`}
         ${roles.map(({ name }) => html`<label class="inline"><input type="checkbox" name=${`role ${name}`} value=${name} defaultChecked=${given.roles?.includes(name)} />${name}</label>`)}`}
     <//><//>`;
 }
@@ -91,6 +93,9 @@ function Principals() {
   const actions = (row) => (row.kind === 'KIND_TOKEN'
     ? html`<${Action} namespace=${null} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
     : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
+  const revoke = ({ kind, name }) => kind === 'KIND_USER' && html`${' '}<${Action} namespace=${null} label=${t('Revoke the logins of {0}', name)}
+    question=${t('Its streams end and its login tokens are rejected. Anyone who has the password can log in again.')}
+    run=${() => call('Operator/RevokeLogins', { user: name }).then(refresh)}>${t('Revoke logins')}<//>`;
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
   if (!data || !listed) return html`<${Failure} error=${error ?? rolesError} />`;
@@ -100,7 +105,7 @@ function Principals() {
       [t('Name'), (row) => row.name],
       [t('Kind'), (row) => kinds[row.kind]],
       [t('Permissions'), (row) => mayText(row, roles)],
-      ['', actions, 'actions'],
+      ['', (row) => html`${actions(row)}${revoke(row)}`, 'actions'],
     ]} /></section>
     <section class="card"><div class="head"><h2>${t('Roles')}</h2>
       <button type="button" onClick=${() => edit({ title: t('New role') })}>${t('New role')}</button></div>

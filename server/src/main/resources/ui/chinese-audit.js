@@ -32,6 +32,7 @@ export default {
   'DeleteNamespace': '删除命名空间',
   'RemoveNamespace': '删除命名空间',
   'SetUser': '保存用户',
+  'RevokeLogins': '撤销登录',
   'DeleteUser': '删除用户',
   'SetUserRole': '保存角色',
   'DeleteUserRole': '删除角色',

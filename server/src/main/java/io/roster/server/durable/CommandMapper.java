@@ -176,6 +176,8 @@ final class CommandMapper {
             return stored.setPutAccount(AccountMapper.stored(put.account()));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             return stored.setRemoveAccount(remove.name());
+        } else if (command instanceof AccountCommand.RevokeLogins revoke) {
+            return stored.setRevokeLogins(AccountMapper.stored(revoke.revocation()));
         } else if (command instanceof AccountCommand.PutRole put) {
             return stored.setPutRole(AccountMapper.stored(put.role()));
         }
@@ -209,6 +211,8 @@ final class CommandMapper {
             case PUT_ACCOUNT -> change(new AccountCommand.PutAccount(AccountMapper.account(stored.getPutAccount())));
             case REMOVE_ACCOUNT -> change(new AccountCommand.RemoveAccount(stored.getRemoveAccount()));
             case PUT_ROLE -> change(new AccountCommand.PutRole(AccountMapper.role(stored.getPutRole())));
+            case REVOKE_LOGINS ->
+                change(new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins())));
             case REMOVE_ROLE -> change(new AccountCommand.RemoveRole(stored.getRemoveRole()));
             default -> null;
         };
@@ -341,6 +345,7 @@ final class CommandMapper {
                     REMOVE_ACCOUNT,
                     PUT_ROLE,
                     REMOVE_ROLE,
+                    REVOKE_LOGINS,
                     CONFIG,
                     DRAIN,
                     BODY_NOT_SET ->

@@ -232,6 +232,7 @@ final class DurableState {
             case NAMESPACE -> put(StoredMapper.namespace(record.getNamespace()));
             case ACCOUNT -> accounts = accounts.with(AccountMapper.account(record.getAccount()));
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
+            case REVOCATION -> accounts = accounts.with(AccountMapper.revocation(record.getRevocation()));
             case REQUESTS -> requests.restore(record.getRequests());
             case CONTENT ->
                 configs.contents()
@@ -316,6 +317,10 @@ final class DurableState {
         all.add(accounts.all().stream()
                 .map(account -> Record.newBuilder()
                         .setAccount(AccountMapper.stored(account))
+                        .build()));
+        all.add(accounts.revocations().all().stream()
+                .map(revocation -> Record.newBuilder()
+                        .setRevocation(AccountMapper.stored(revocation))
                         .build()));
         all.addAll(services.records());
         return Iterators.concat(

@@ -43,6 +43,9 @@ final class StateDigest {
         for (var role : accounts.roles()) {
             digest += of("role", role.name(), role.revision());
         }
+        for (var revocation : accounts.revocations().all()) {
+            digest += of("revocation", revocation.name(), revocation.mark(), revocation.atMs());
+        }
         for (var quota : configs.quotas()) {
             digest += of("quota", quota.namespace(), quota.group(), quota.configs(), quota.contentBytes());
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,8 @@ public final class AccessControl implements AutoCloseable {
     private final @Nullable LoginService logins;
     private final @Nullable SingleSignOn signOn;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final OpenCalls openCalls = new OpenCalls(this::standing);
+    private final LongSupplier wallMs;
 
     /** What the users file contains. Guarded by this object's lock. */
     private UserDirectory ofFile = new UserDirectory();
@@ -46,7 +49,9 @@ public final class AccessControl implements AutoCloseable {
     /** Null if authentication is off. Set once, before other threads use this object. */
     private @Nullable AccountEditor editor;
 
-    private AccessControl(@Nullable UsersFile file, @Nullable LoginTokens tokens, LongSupplier nowMs) {
+    private AccessControl(
+            @Nullable UsersFile file, @Nullable LoginTokens tokens, LongSupplier nowMs, LongSupplier wallMs) {
+        this.wallMs = wallMs;
         this.file = file;
         this.tokens = tokens;
         this.logins = tokens == null ? null : new LoginService(() -> directory, tokens, audit, nowMs);
@@ -55,7 +60,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** Access control without authentication: every caller may do everything. */
     public static AccessControl off() {
-        return new AccessControl(null, null, () -> 0);
+        return new AccessControl(null, null, () -> 0, () -> 0);
     }
 
     /**
@@ -68,10 +73,17 @@ public final class AccessControl implements AutoCloseable {
      */
     public static AccessControl of(
             Path users, TokenKey keys, long tokenLifetimeMs, FileWatcher watch, LongSupplier nowMs) throws IOException {
+        return of(users, keys, tokenLifetimeMs, watch, nowMs, System::currentTimeMillis);
+    }
+
+    /** @param wallMs the time of day, by which logins expire */
+    static AccessControl of(
+            Path users, TokenKey keys, long tokenLifetimeMs, FileWatcher watch, LongSupplier nowMs, LongSupplier wallMs)
+            throws IOException {
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(users));
         byte[] key = keys.readOrCreate(new UsersFile(users).tokenKey());
-        LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, System::currentTimeMillis);
-        AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs);
+        LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, wallMs);
+        AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs, wallMs);
         access.read();
         UsersEditor file = new UsersEditor(users, access::read);
         watch.watch(before, () -> {
@@ -97,8 +109,14 @@ public final class AccessControl implements AutoCloseable {
     /** The users file or the durable accounts have changed. */
     private void update() {
         synchronized (this) {
-            directory = ofFile.with(accounts.accounts());
+            UserDirectory next = ofFile.with(accounts.accounts());
+            directory
+                    .passwordsChangedIn(next)
+                    .forEach(user -> log.info("a password was changed. {}", LoginRevoker.afterPasswordChange(user)));
+            directory = next;
         }
+        // First, so that the stream of a revoked caller ends as unauthenticated.
+        openCalls.endRevoked();
         listeners.forEach(Runnable::run);
     }
 
@@ -201,27 +219,30 @@ public final class AccessControl implements AutoCloseable {
         if (tokens == null) {
             return Principal.UNRESTRICTED;
         }
-        Principal foreign = signOn().issuers().authenticate(token);
+        UserDirectory known = directory;
+        Principal foreign = signOn().issuers().authenticate(token, known);
         if (foreign != null) {
-            return Objects.requireNonNullElse(directory.current(foreign), foreign);
+            return foreign;
         }
         if (token.length() > LoginTokens.MAX_LENGTH) {
             throw LoginTokens.invalid();
         }
-        UserDirectory known = directory;
         if (!token.startsWith(ApiToken.PREFIX)) {
             return tokens.verify(token, known);
         }
-        Principal principal = known.byTokenDigest(new ApiToken(token).sha256());
+        String sha256 = new ApiToken(token).sha256();
+        Principal principal = known.byTokenDigest(sha256);
         if (principal == null) {
             throw LoginTokens.invalid();
         }
-        return principal;
+        return principal.provenBy(new Credential.Token(sha256));
     }
 
     /** The principal of a trusted client certificate; null if the users file does not contain its subject. */
     public @Nullable Principal authenticateCertificate(X509Certificate certificate) {
-        return directory.bySubject(certificate.getSubjectX500Principal());
+        X500Principal subject = certificate.getSubjectX500Principal();
+        Principal principal = directory.bySubject(subject);
+        return principal == null ? null : principal.provenBy(new Credential.Certificate(subject));
     }
 
     /**
@@ -235,13 +256,60 @@ public final class AccessControl implements AutoCloseable {
         return new Caller(known == null ? Principal.ANONYMOUS : known, from);
     }
 
+    /** What the credential of a caller is worth now. An anonymous caller counts as revoked. */
+    public Standing standing(Caller caller) {
+        UserDirectory known = directory;
+        return isOn() ? standing(caller.principal(), known.current(caller.principal()), known) : Standing.CURRENT;
+    }
+
+    /** @param present the same principal in the directory; null if it was removed */
+    private Standing standing(Principal proven, @Nullable Principal present, UserDirectory known) {
+        return present == null
+                ? Standing.REVOKED
+                : proven.credential().standing(proven.name(), known, signOn().issuers(), wallMs.getAsLong());
+    }
+
     /** The principal with its present grants; they may have changed since the caller was authenticated. */
     private Principal current(Caller caller) {
         if (!isOn()) {
             return Principal.UNRESTRICTED;
         }
-        Principal known = directory.current(caller.principal());
-        return known == null ? Principal.ANONYMOUS : known;
+        UserDirectory known = directory;
+        Principal present = known.current(caller.principal());
+        return present == null || standing(caller.principal(), present, known) == Standing.REVOKED
+                ? Principal.ANONYMOUS
+                : present;
+    }
+
+    /**
+     * Checks that a caller may get decrypted content now. May wait for the durable data, so not on an event loop.
+     *
+     * @throws RegistryException UNAUTHENTICATED unless its credential is current
+     */
+    public void requireCurrent(Caller caller) {
+        // A member that catches up can show a new secret before it has reported the revocation that came first.
+        if (!accounts.accounts().equals(directory.durable())) {
+            update();
+        }
+        Standing standing = standing(caller);
+        if (standing != Standing.CURRENT) {
+            throw standing.isOutdated()
+                    ? RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.LOGIN_OUTDATED.of())
+                    : OpenCalls.revoked();
+        }
+    }
+
+    /** Where each stream and waiting poll must be added, so that a revocation ends it. */
+    public OpenCalls openCalls() {
+        return openCalls;
+    }
+
+    /** Revokes logins; FAILED_PRECONDITION if authentication is off. */
+    public LoginRevoker revoker() {
+        if (!isOn()) {
+            throw RegistryException.precondition(ErrorText.NO_AUTHENTICATION.of());
+        }
+        return new LoginRevoker(() -> directory, () -> accounts);
     }
 
     /**

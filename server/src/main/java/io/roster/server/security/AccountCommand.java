@@ -24,4 +24,7 @@ public sealed interface AccountCommand {
 
     /** Removes a role, also from its users; NOT_FOUND if there is none. */
     record RemoveRole(String name) implements AccountCommand {}
+
+    /** Makes all logins until now invalid. The user or provider may be in the users file, so it is not looked up. */
+    record RevokeLogins(Revocation revocation) implements AccountCommand {}
 }

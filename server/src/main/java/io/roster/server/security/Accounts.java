@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The users, tokens and roles in the durable data. Immutable: each change creates another object. */
+/** The users, tokens, roles and revocations in the durable data. Immutable: each change creates another object. */
 public final class Accounts {
 
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>());
+    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), Revocations.NONE);
 
     /** Each change copies the map, and each takes memory on every server. */
     private static final int MAX_ACCOUNTS = 10_000;
@@ -25,8 +25,10 @@ public final class Accounts {
 
     private final SortedMap<String, Account> accounts;
     private final SortedMap<String, UserRole> roles;
+    private final Revocations revocations;
 
-    private Accounts(SortedMap<String, Account> accounts, SortedMap<String, UserRole> roles) {
+    private Accounts(SortedMap<String, Account> accounts, SortedMap<String, UserRole> roles, Revocations revocations) {
+        this.revocations = revocations;
         this.accounts = accounts;
         this.roles = roles;
     }
@@ -39,6 +41,10 @@ public final class Accounts {
     /** All roles but {@link UserRole#ADMIN}, sorted by name. */
     public Collection<UserRole> roles() {
         return List.copyOf(roles.values());
+    }
+
+    public Revocations revocations() {
+        return revocations;
     }
 
     /** The account with this name, or null. */
@@ -87,12 +93,14 @@ public final class Accounts {
             checkRevision(CommonText.ROLE, role.name(), present == null ? 0 : present.revision(), role.revision());
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
             return with(role.withRevision(revision));
+        } else if (command instanceof AccountCommand.RevokeLogins revoke) {
+            return new Accounts(accounts, roles, revocations.after(revoke.revocation()));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             TreeMap<String, Account> next = new TreeMap<>(accounts);
             if (next.remove(remove.name()) == null) {
                 throw notFound(ErrorText.ACCOUNT, remove.name());
             }
-            return new Accounts(next, roles);
+            return new Accounts(next, roles, revocations);
         }
         return withoutRole(((AccountCommand.RemoveRole) command).name(), revision);
     }
@@ -137,20 +145,25 @@ public final class Accounts {
             left.remove(name);
             return account.withRoles(left).withRevision(revision);
         });
-        return new Accounts(next, nextRoles);
+        return new Accounts(next, nextRoles, revocations);
     }
 
     /** The accounts with another one, without checks: it was read from a backup or snapshot. */
     public Accounts with(Account account) {
         TreeMap<String, Account> next = new TreeMap<>(accounts);
         next.put(account.name(), account);
-        return new Accounts(next, roles);
+        return new Accounts(next, roles, revocations);
+    }
+
+    /** The accounts with another revocation, without checks: it was read from a backup or snapshot. */
+    public Accounts with(Revocation revocation) {
+        return new Accounts(accounts, roles, revocations.with(revocation));
     }
 
     /** The accounts with another role, without checks: it was read from a backup or snapshot. */
     public Accounts with(UserRole role) {
         TreeMap<String, UserRole> next = new TreeMap<>(roles);
         next.put(role.name(), role);
-        return new Accounts(accounts, next);
+        return new Accounts(accounts, next, revocations);
     }
 }

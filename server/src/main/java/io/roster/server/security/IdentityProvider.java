@@ -29,7 +29,7 @@ record IdentityProvider(String name, List<Rule> rules) {
      * @throws RegistryException PERMISSION_DENIED if no rule matches, UNAUTHENTICATED if the subject is unusable
      */
     Principal principal(String subject, Predicate<Rule> matches, String found) {
-        if (subject.isBlank() || subject.length() > MAX_SUBJECT_LENGTH || !Text.isLine(subject)) {
+        if (!isSubject(subject)) {
             throw RegistryException.of(
                     RegistryException.Code.UNAUTHENTICATED,
                     "subject: " + Text.shown(subject) + " (expected: one line of 1 to " + MAX_SUBJECT_LENGTH
@@ -42,5 +42,9 @@ record IdentityProvider(String name, List<Rule> rules) {
             throw RegistryException.denied(foreignName, ErrorText.NO_RULE_MATCHES.of(foreignName, found));
         }
         return new Principal(foreignName, List.of(), matched);
+    }
+
+    static boolean isSubject(String text) {
+        return !text.isBlank() && text.length() <= MAX_SUBJECT_LENGTH && Text.isLine(text);
     }
 }

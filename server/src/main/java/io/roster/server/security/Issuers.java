@@ -12,7 +12,9 @@ import io.roster.server.security.oidc.IssuedToken;
 import io.roster.server.security.oidc.Issuer;
 import io.roster.server.security.oidc.IssuerKeys;
 import io.roster.server.security.oidc.LoginFlows;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.LongSupplier;
@@ -31,6 +33,8 @@ final class Issuers {
     private static final int CACHE_SIZE = 10_000;
     private static final int THREADS = 4;
     private static final int QUEUE = 16;
+
+    static final Issuers NONE = new Issuers(List.of());
 
     private final List<Active> all;
 
@@ -51,7 +55,10 @@ final class Issuers {
         }
     }
 
-    private record Verified(Principal principal, long endMs, IssuerKeys keys, JWK key) {}
+    /** Who has signed a token, and for whom. */
+    record Signer(String issuer, String audience, JWK key) {}
+
+    private record Verified(Principal principal, long issuedMs, long endMs, Signer signer) {}
 
     Issuers(List<Active> all) {
         this.all = all;
@@ -97,14 +104,42 @@ final class Issuers {
         return all.stream().filter(each -> each.flows() != null).toList();
     }
 
+    /** Whether an issuer still has the key. It keeps its keys while they cannot be fetched. */
+    boolean trusts(Signer signer) {
+        for (Active each : all) {
+            if (each.issuer().acceptsTokensOf(signer.issuer())
+                    && each.settings().audience().equals(signer.audience())) {
+                return each.keys().contains(signer.key());
+            }
+        }
+        return false;
+    }
+
     /**
-     * Finds the principal of an issuer's token, without its grants. Does not block.
+     * Finds the principal of an issuer's token. Does not block.
      *
      * @return null for another kind of token
-     * @throws RegistryException as {@link IssuedToken#verify} and {@link IdentityProvider#principal}
+     * @throws RegistryException as {@link IssuedToken#verify} and {@link IdentityProvider#principal}; UNAUTHENTICATED
+     *     if the token was issued before a revocation
      */
     @Nullable
-    Principal authenticate(String token) {
+    Principal authenticate(String token, UserDirectory directory) {
+        Verified known = verify(token);
+        if (known == null) {
+            return null;
+        }
+        String name = known.principal().name();
+        if (directory.durable().revocations().isRevokedSince(name, known.issuedMs())) {
+            throw IssuedToken.invalid(
+                    "iat",
+                    known.issuedMs() == 0 ? "missing" : Instant.ofEpochMilli(known.issuedMs()),
+                    "a token that was issued after the logins of " + name + " were revoked");
+        }
+        return Objects.requireNonNullElse(directory.current(known.principal()), known.principal())
+                .provenBy(new Credential.Issued(known.signer(), directory.mark(name), known.endMs()));
+    }
+
+    private @Nullable Verified verify(String token) {
         if (all.isEmpty()
                 || token.length() > MAX_TOKEN_LENGTH
                 || token.startsWith(LOGIN_TOKEN_PREFIX)
@@ -113,10 +148,8 @@ final class Issuers {
         }
         String digest = ApiToken.sha256Of(token);
         Verified known = verified.getIfPresent(digest);
-        if (known != null
-                && System.currentTimeMillis() < known.endMs()
-                && known.keys().contains(known.key())) {
-            return known.principal();
+        if (known != null && System.currentTimeMillis() < known.endMs() && trusts(known.signer())) {
+            return known;
         }
         IssuedToken parsed = IssuedToken.parse(token);
         if (parsed == null) {
@@ -126,8 +159,10 @@ final class Issuers {
         JWK key = parsed.verify(active.settings().id(), active.settings().audience(), active.keys());
         Principal principal =
                 active.issuer().principal(new Claims(parsed.claims().toJSONObject()));
-        verified.put(digest, new Verified(principal, parsed.endMs(), active.keys(), key));
-        return principal;
+        Signer signer = new Signer(active.settings().id(), active.settings().audience(), key);
+        Verified checked = new Verified(principal, parsed.issuedMs(), parsed.endMs(), signer);
+        verified.put(digest, checked);
+        return checked;
     }
 
     /** Kubernetes clusters often have the same issuer; then the audience decides. */

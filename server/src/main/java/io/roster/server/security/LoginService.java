@@ -54,13 +54,6 @@ public final class LoginService implements AutoCloseable {
     private record UserAtHost(String user, String host) {}
 
     /**
-     * A user whose password is correct.
-     *
-     * @param local null for a user of the LDAP directory
-     */
-    private record Verified(Principal principal, @Nullable User local) {}
-
-    /**
      * @param nowMs a monotonic clock
      */
     LoginService(Supplier<UserDirectory> directory, LoginTokens tokens, AuditLog audit, LongSupplier nowMs) {
@@ -100,10 +93,10 @@ public final class LoginService implements AutoCloseable {
      */
     public CompletableFuture<Login> login(String user, String password, String host) {
         return check(user, password, host).thenApply(known -> {
-            String token = known.local() == null ? tokens.issue(known.principal()) : tokens.issue(known.local());
-            lastLogins.put(new UserAtHost(known.principal().name(), host), accepted());
-            audit.accessed(known.principal().name(), host, "login", "server", "OK");
-            return new Login(token, tokens.lifetimeMs(), known.principal());
+            String token = tokens.issue(known);
+            lastLogins.put(new UserAtHost(known.name(), host), accepted());
+            audit.accessed(known.name(), host, "login", "server", "OK");
+            return new Login(token, tokens.lifetimeMs(), known);
         });
     }
 
@@ -148,7 +141,7 @@ public final class LoginService implements AutoCloseable {
 
     /** Checks the password of a request that has no token. Fails as {@link #login}. */
     public CompletableFuture<Principal> verify(String user, String password, String host) {
-        return check(user, password, host).thenApply(Verified::principal);
+        return check(user, password, host);
     }
 
     Stream<String> outages() {
@@ -165,7 +158,7 @@ public final class LoginService implements AutoCloseable {
         return audit;
     }
 
-    private CompletableFuture<Verified> check(String name, String password, String host) {
+    private CompletableFuture<Principal> check(String name, String password, String host) {
         return admit(name, password, host).whenComplete((user, failure) -> {
             (failure == null ? accepted : refused).increment();
             if (failure == null) {
@@ -181,7 +174,7 @@ public final class LoginService implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<Verified> admit(String name, String password, String host) {
+    private CompletableFuture<Principal> admit(String name, String password, String host) {
         if (name.length() > MAX_NAME_LENGTH) {
             return rejected("user: " + name.length() + " characters (expected: at most " + MAX_NAME_LENGTH + ")");
         }
@@ -189,10 +182,10 @@ public final class LoginService implements AutoCloseable {
         LdapProvider ldap = users.ldap();
         return ldap == null || users.user(name) != null
                 ? checkLocally(users, name, password, host)
-                : checkInLdap(ldap, name, password, host);
+                : checkInLdap(users, ldap, name, password, host);
     }
 
-    private CompletableFuture<Verified> checkLocally(UserDirectory users, String name, String password, String host) {
+    private CompletableFuture<Principal> checkLocally(UserDirectory users, String name, String password, String host) {
         if (Passwords.isTooLong(password)) {
             return rejected("password: too long (expected: at most " + Passwords.MAX_BYTES + " bytes)");
         }
@@ -202,10 +195,11 @@ public final class LoginService implements AutoCloseable {
         Supplier<Optional<User>> comparison = () -> Optional.ofNullable(Passwords.match(password, hash) ? user : null);
         return localChecks
                 .check(name, password, user == null ? "" : hash, host, comparison)
-                .thenApply(known -> new Verified(current(known.principal()), known));
+                .thenApply(known -> users.loggedIn(current(known.principal())));
     }
 
-    private CompletableFuture<Verified> checkInLdap(LdapProvider ldap, String name, String password, String host) {
+    private CompletableFuture<Principal> checkInLdap(
+            UserDirectory users, LdapProvider ldap, String name, String password, String host) {
         if (password.length() > MAX_LDAP_PASSWORD_LENGTH) {
             return rejected("password: too long (expected: at most " + MAX_LDAP_PASSWORD_LENGTH + " characters)");
         }
@@ -218,10 +212,12 @@ public final class LoginService implements AutoCloseable {
                 throw outage;
             }
         };
+        // After a revocation the directory is asked again, since the cached password may be the leaked one.
+        String version = ldap.version() + users.durable().revocations().version() + '/' + name;
         // All spellings share a limit, but not a result: the directory may tell them apart.
         return ldapChecks
-                .check(LdapSearch.fold(name), password, ldap.version() + name, host, comparison)
-                .thenApply(match -> new Verified(directory.get().admit(ldap.principal(match)), null));
+                .check(LdapSearch.fold(name), password, version, host, comparison)
+                .thenApply(match -> users.loggedIn(directory.get().admit(ldap.principal(match))));
     }
 
     private Principal current(Principal checked) {
@@ -232,7 +228,7 @@ public final class LoginService implements AutoCloseable {
         return present;
     }
 
-    private static CompletableFuture<Verified> rejected(String reason) {
+    private static CompletableFuture<Principal> rejected(String reason) {
         return CompletableFuture.failedFuture(RegistryException.of(RegistryException.Code.UNAUTHENTICATED, reason));
     }
 

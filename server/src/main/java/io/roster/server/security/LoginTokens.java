@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +40,9 @@ final class LoginTokens {
 
     /** The claim with the ids of the rules that matched a foreign user. It replaces {@link #PASSWORD}. */
     private static final String RULES = "rules";
+
+    /** The claim with the {@link Revocations#mark}; absent if that is 0. */
+    private static final String MARK = "mark";
 
     /** Browsers drop a cookie of more than 4,096 bytes, which include its name and attributes. */
     private static final int MAX_COOKIE_LENGTH = 3_800;
@@ -80,13 +84,9 @@ final class LoginTokens {
      * The claims of a signed token.
      *
      * @param login identifies the login; the tokens that replace each other have the same one
-     * @param fingerprint the fingerprint of the user's password hash when the token was issued; null in a token of Nacos
-     *     or of a foreign user
      * @param rules see {@link Principal#rules}
-     * @param expiresMs the time of expiry, milliseconds since 1970
      */
-    private record Claims(
-            String subject, String login, @Nullable String fingerprint, List<String> rules, long expiresMs) {}
+    private record Claims(String subject, String login, List<String> rules, Credential.Login credential) {}
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -157,28 +157,19 @@ final class LoginTokens {
         return lifetimeMs;
     }
 
-    /** Creates a token for a user whose password was checked. */
-    String issue(User user) {
-        return issue(user.principal(), user.fingerprint());
-    }
-
     /**
-     * Creates a token for a user whom an identity provider has authenticated.
+     * Creates a token for a user who has {@linkplain UserDirectory#loggedIn logged in}.
      *
      * @throws RegistryException FAILED_PRECONDITION if the token is too large for a cookie
      */
-    String issue(Principal foreign) {
-        String token = issue(foreign, null);
+    String issue(Principal user) {
+        long nowS = TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong());
+        String token = issue(user, UUID.randomUUID().toString(), nowS);
         if (token.length() > MAX_COOKIE_LENGTH) {
             throw RegistryException.precondition(
-                    "matching rules: " + foreign.rules().size() + " (expected: at most about 150 for one user)");
+                    "matching rules: " + user.rules().size() + " (expected: at most about 150 for one user)");
         }
         return token;
-    }
-
-    private String issue(Principal principal, @Nullable String fingerprint) {
-        long nowS = TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong());
-        return issue(principal, fingerprint, UUID.randomUUID().toString(), nowS);
     }
 
     /**
@@ -195,14 +186,15 @@ final class LoginTokens {
             Long loginS = SignedJWT.parse(token).getJWTClaimsSet().getLongClaim(LOGIN_TIME);
             boolean isRecent =
                     loginS != null && wallMs.getAsLong() - TimeUnit.SECONDS.toMillis(loginS) < LONGEST_SESSION_MS;
-            return isRecent ? issue(principal, claims.fingerprint(), claims.login(), loginS) : null;
+            return isRecent ? issue(principal, claims.login(), loginS) : null;
         } catch (ParseException malformed) {
             throw invalid();
         }
     }
 
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private String issue(Principal principal, @Nullable String fingerprint, String login, long loginS) {
+    private String issue(Principal principal, String login, long loginS) {
+        Credential.Login proof = (Credential.Login) principal.credential();
         // Times in a JWT are whole seconds, so the lifetime is rounded up.
         Instant now = Instant.ofEpochMilli(wallMs.getAsLong());
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
@@ -211,7 +203,8 @@ final class LoginTokens {
                 .issueTime(Date.from(now))
                 .expirationTime(Date.from(now.plusMillis(lifetimeMs + 999)))
                 .jwtID(login)
-                .claim(PASSWORD, fingerprint)
+                .claim(PASSWORD, proof.fingerprint())
+                .claim(MARK, proof.mark() == 0 ? null : proof.mark())
                 .claim(RULES, principal.isForeign() ? principal.rules() : null)
                 .claim(LOGIN_TIME, loginS)
                 .build();
@@ -246,7 +239,7 @@ final class LoginTokens {
      * Verifies a token and finds its principal.
      *
      * @throws RegistryException UNAUTHENTICATED if neither this server nor another one of the cluster issued the token, if it has
-     *     expired, if its login was ended, or if its user was removed or has a new password
+     *     expired, if its login was ended or revoked, or if its user was removed or has a new password
      */
     Principal verify(String token, UserDirectory directory) {
         String sha256 = ApiToken.sha256Of(token);
@@ -254,31 +247,24 @@ final class LoginTokens {
         Map<String, Claims> cache = verified;
         Claims known = cache.get(sha256);
         Claims claims = known == null ? check(token) : known;
-        Principal principal = principal(claims, directory);
+        Principal principal = directory.current(new Principal(claims.subject(), List.of(), claims.rules()));
         if (principal == null && !claims.rules().isEmpty()) {
             throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.TOKEN_OUTDATED.of());
         }
         if (principal == null || ended.contains(claims.login())) {
             throw invalid();
         }
-        if (claims.expiresMs() <= wallMs.getAsLong()) {
+        Standing standing = claims.credential().standing(claims.subject(), directory, Issuers.NONE, wallMs.getAsLong());
+        if (standing == Standing.EXPIRED) {
             throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.TOKEN_EXPIRED.of());
+        }
+        if (standing != Standing.CURRENT) {
+            throw standing == Standing.REVOKED ? OpenCalls.revoked() : invalid();
         }
         if (known == null) {
             cache.put(sha256, claims);
         }
-        return principal;
-    }
-
-    private static @Nullable Principal principal(Claims claims, UserDirectory directory) {
-        if (!claims.rules().isEmpty()) {
-            return directory.current(new Principal(claims.subject(), List.of(), claims.rules()));
-        }
-        User user = directory.user(claims.subject());
-        return user == null
-                        || (claims.fingerprint() != null && !user.fingerprint().equals(claims.fingerprint()))
-                ? null
-                : user.principal();
+        return principal.provenBy(claims.credential());
     }
 
     static String claimedUser(String token) {
@@ -360,7 +346,12 @@ final class LoginTokens {
             throw invalid();
         }
         String login = signed.getJWTID();
-        return new Claims(subject, login == null ? digest : login, fingerprint, rules, expiry.getTime());
+        long mark = Objects.requireNonNullElse(signed.getLongClaim(MARK), 0L);
+        return new Claims(
+                subject,
+                login == null ? digest : login,
+                rules,
+                new Credential.Login(fingerprint, mark, expiry.getTime()));
     }
 
     static RegistryException invalid() {

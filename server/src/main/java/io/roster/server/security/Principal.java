@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  * @param name unique among users, tokens and certificates; {@code PROVIDER#SUBJECT} for the user of an identity
  *     provider, which no local name can be
  * @param rules the ids of the provider's rules that matched; empty for a local principal
+ * @param credential what it was authenticated with; see {@link AccessControl#standing}
  */
-public record Principal(String name, List<Grant> grants, List<String> rules) {
+public record Principal(String name, List<Grant> grants, List<String> rules, Credential credential) {
 
     /** The principal of every caller when authentication is off; may do everything. */
     public static final Principal UNRESTRICTED =
@@ -36,6 +37,20 @@ public record Principal(String name, List<Grant> grants, List<String> rules) {
     /** A local principal. */
     public Principal(String name, List<Grant> grants) {
         this(name, grants, List.of());
+    }
+
+    /** A principal that is not authenticated yet. */
+    public Principal(String name, List<Grant> grants, List<String> rules) {
+        this(name, grants, rules, Credential.NONE);
+    }
+
+    Principal provenBy(Credential proof) {
+        return new Principal(name, grants, rules, proof);
+    }
+
+    /** The provider in a name; empty for a local one. */
+    static String providerOf(String name) {
+        return name.substring(0, Math.max(0, name.indexOf('#')));
     }
 
     /** Whether an identity provider has authenticated it. */

@@ -48,7 +48,7 @@ public final class SingleSignOn {
     private final LongSupplier nowMs;
 
     /** Written by the thread that reads the users file. */
-    private volatile Issuers issuers = new Issuers(List.of());
+    private volatile Issuers issuers = Issuers.NONE;
 
     /** A provider that the console offers. */
     public record Choice(String name, List<String> redirectUris) {}
@@ -213,7 +213,8 @@ public final class SingleSignOn {
     }
 
     private LoginService.Login logIn(TrustedIssuer issuer, Claims claims, String host) {
-        Principal principal = directory.get().admit(issuer.principal(claims));
+        UserDirectory users = directory.get();
+        Principal principal = users.loggedIn(users.admit(issuer.principal(claims)));
         String token = tokens.issue(principal);
         audit.accessed(principal.name(), host, "login", "server as " + claims.displayName(), "OK");
         return new LoginService.Login(token, tokens.lifetimeMs(), principal);

@@ -3,11 +3,14 @@
 package io.roster.server.security;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.ldap.LdapSearch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,11 +38,13 @@ final class UserDirectory {
 
     private @Nullable LdapProvider ldap;
     private String fileDigest = "";
+    private Accounts durableData = Accounts.NONE;
 
     /** This directory and the durable accounts. If both have a name, the durable account has no effect. */
     UserDirectory with(Accounts durable) {
         UserDirectory all = new UserDirectory();
         all.ldap = ldap;
+        all.durableData = durable;
         all.fileDigest = fileDigest;
         all.principals.putAll(principals);
         all.users.putAll(users);
@@ -63,6 +68,35 @@ final class UserDirectory {
             }
         }
         return all;
+    }
+
+    /** The durable data that it was built from. */
+    Accounts durable() {
+        return durableData;
+    }
+
+    /** See {@link Revocations#mark}. */
+    long mark(String user) {
+        return durableData.revocations().mark(revokedAs(user));
+    }
+
+    /** The name of a user in a {@link Revocation}. All spellings of an LDAP user have the same one. */
+    String revokedAs(String user) {
+        LdapProvider provider = ldap;
+        return provider != null && provider.name().equals(Principal.providerOf(user))
+                ? provider.name()
+                        + '#'
+                        + LdapSearch.fold(user.substring(provider.name().length() + 1))
+                : user;
+    }
+
+    /** The users that have another password in a later directory. */
+    Stream<String> passwordsChangedIn(UserDirectory later) {
+        return users.keySet().stream().filter(name -> {
+            User next = later.user(name);
+            return next != null
+                    && !next.hash().equals(Objects.requireNonNull(user(name)).hash());
+        });
     }
 
     String fileDigest() {
@@ -142,7 +176,7 @@ final class UserDirectory {
         return ruleGrants.computeIfAbsent(rule.id(), id -> new ArrayList<>());
     }
 
-    /** A principal with its present grants; null if its account, or each of its rules, was removed. */
+    /** A principal with its present grants and no credential; null if its account, or each of its rules, was removed. */
     @Nullable
     Principal current(Principal earlier) {
         if (!earlier.isForeign()) {
@@ -169,6 +203,13 @@ final class UserDirectory {
                     "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
         }
         return principal;
+    }
+
+    /** A principal whose password or single sign-on was correct while this directory was in force. */
+    Principal loggedIn(Principal principal) {
+        User user = user(principal.name());
+        return principal.provenBy(
+                new Credential.Login(user == null ? null : user.fingerprint(), mark(principal.name())));
     }
 
     @Nullable

@@ -4,10 +4,12 @@ package io.roster.server.storage;
 
 import io.roster.proto.storage.v1.StoredAccount;
 import io.roster.proto.storage.v1.StoredGrant;
+import io.roster.proto.storage.v1.StoredRevocation;
 import io.roster.proto.storage.v1.StoredRole;
 import io.roster.server.security.Account;
 import io.roster.server.security.Grant;
 import io.roster.server.security.PrincipalView;
+import io.roster.server.security.Revocation;
 import io.roster.server.security.Role;
 import io.roster.server.security.UserRole;
 import java.util.List;
@@ -48,6 +50,18 @@ public final class AccountMapper {
 
     public static UserRole role(StoredRole stored) {
         return new UserRole(stored.getName(), grants(stored.getGrantsList()), stored.getRevision());
+    }
+
+    public static StoredRevocation stored(Revocation revocation) {
+        return StoredRevocation.newBuilder()
+                .setName(revocation.name())
+                .setMark(revocation.mark())
+                .setAtMs(revocation.atMs())
+                .build();
+    }
+
+    public static Revocation revocation(StoredRevocation stored) {
+        return new Revocation(stored.getName(), stored.getMark(), stored.getAtMs());
     }
 
     private static List<StoredGrant> stored(List<Grant> grants) {

@@ -138,7 +138,12 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredRolloutMigration.progress", 3),
             Map.entry("roster.storage.v1.StoredOwnershipChange.key", 3),
             Map.entry("roster.storage.v1.StoredOwnershipChange.ownership", 3),
-            Map.entry("roster.storage.v1.StoredOwnershipChange.condition", 3));
+            Map.entry("roster.storage.v1.StoredOwnershipChange.condition", 3),
+            Map.entry("roster.storage.v1.StoredCommand.revoke_logins", 4),
+            Map.entry("roster.storage.v1.Record.revocation", 4),
+            Map.entry("roster.storage.v1.StoredRevocation.name", 4),
+            Map.entry("roster.storage.v1.StoredRevocation.mark", 4),
+            Map.entry("roster.storage.v1.StoredRevocation.at_ms", 4));
 
     /** The versions that this server knows. */
     public static final VersionTable KNOWN = new VersionTable(LINES);

@@ -68,6 +68,13 @@ public enum ErrorText implements Template {
     TOKEN_INVALID("the token is not valid (expected: a login token of this server or its cluster)"),
     TOKEN_OUTDATED(
             "the token is not valid, because its provider or rules have changed in the users file; log in again"),
+    CREDENTIAL_REVOKED("the login, token or certificate was revoked; log in again, or use a new one"),
+    LOGIN_OUTDATED(
+            "a secret is withheld, because the login has expired or its password or key has changed; log in again"),
+    NO_USER_TO_REVOKE("there is no user {0} (expected: a local user, or PROVIDER#NAME for LDAP and single sign-on)"),
+    HAS_NO_LOGINS("{0} is a token or a certificate, which has no logins; replace or remove it instead"),
+    NO_SUCH_PROVIDER("there is no identity provider {0} in the users file"),
+    REVOKE_PROVIDER("revoke all logins of a provider, which replaces the entries of its users"),
     LOGIN_EXPIRED("this login has expired, was used already or began in another browser; log in again"),
     NO_RULE_MATCHES("no rule matches {0}: {1} (expected: a value that a rule in the users file names)"),
     PROVIDER_UNAVAILABLE("the identity provider {0} is unavailable: {1}"),

@@ -123,7 +123,9 @@ class AccessControlTest {
                 token + "A",
                 unsigned,
                 none,
-                foreign.issue(new User(new Principal("deployer", List.of()), UsersText.SECRET)),
+                foreign.issue(new Principal("deployer", List.of())
+                        .provenBy(new Credential.Login(
+                                ApiToken.sha256Of(UsersText.SECRET).substring(0, 16), 0))),
                 "x".repeat(100_000),
                 ApiToken.random().secret(),
                 ApiToken.PREFIX)) {

@@ -159,10 +159,11 @@ class IssuerTokensTest {
     void aForeignLoginSurvivesARestartAndIsRenewedForTwelveHours() throws Exception {
         Principal principal = access.authenticateToken(token(claims()));
         UserDirectory directory = new UsersFile(folder.resolve("users.json")).read();
-        String renewed = tokensAt(11).renew(tokensAt(0).issue(principal), directory);
+        String renewed = tokensAt(11).renew(tokensAt(0).issue(directory.loggedIn(principal)), directory);
 
         assertThat(renewed).isNotNull();
-        assertThat(tokensAt(13).verify(renewed, directory)).isEqualTo(principal);
+        assertThat(tokensAt(13).verify(renewed, directory).provenBy(principal.credential()))
+                .isEqualTo(principal);
         assertThat(tokensAt(13).renew(renewed, directory)).isNull();
         assertThatThrownBy(() -> tokensAt(13).verify(renewed, new UserDirectory()))
                 .hasMessageContaining("its provider or rules have changed");

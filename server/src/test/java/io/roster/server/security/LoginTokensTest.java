@@ -27,16 +27,18 @@ class LoginTokensTest {
     private long wallMs = 1_700_000_000_000L;
     private final LoginTokens tokens = new LoginTokens(new byte[32], 2_000, () -> wallMs);
     private final User deployer = new User(new Principal("deployer", List.of()), UsersText.SECRET);
+    private final Principal loggedIn = with(deployer).loggedIn(deployer.principal());
 
     private static UserDirectory with(User... users) {
         UserDirectory directory = new UserDirectory();
+        List.of(users).forEach(user -> directory.add(user.principal()));
         List.of(users).forEach(directory::addUser);
         return directory;
     }
 
     @Test
     void aTokenExpires() {
-        String token = tokens.issue(deployer);
+        String token = tokens.issue(loggedIn);
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         wallMs += 2_000;
@@ -47,7 +49,7 @@ class LoginTokensTest {
     @Test
     void aTokenCanBeRenewedForTwelveHoursAfterTheLogin() {
         LoginTokens hourly = new LoginTokens(new byte[32], 3_600_000, () -> wallMs);
-        String token = hourly.issue(deployer);
+        String token = hourly.issue(loggedIn);
         for (int halfHours = 1; halfHours < 24; halfHours++) {
             wallMs += 1_800_000;
             token = Objects.requireNonNull(hourly.renew(token, with(deployer)));
@@ -59,9 +61,9 @@ class LoginTokensTest {
 
     @Test
     void aLogoutEndsTheTokenAndThoseThatHaveReplacedIt() {
-        String first = tokens.issue(deployer);
+        String first = tokens.issue(loggedIn);
         String second = Objects.requireNonNull(tokens.renew(first, with(deployer)));
-        String ofAnotherLogin = tokens.issue(deployer);
+        String ofAnotherLogin = tokens.issue(loggedIn);
         tokens.end(first);
         tokens.end("nonsense");
         refused(first, with(deployer), "not valid");
@@ -73,7 +75,7 @@ class LoginTokensTest {
     @Test
     void theNumberOfEndedLoginsIsLimited() {
         List<String> ended =
-                Stream.generate(() -> tokens.issue(deployer)).limit(10_001).toList();
+                Stream.generate(() -> tokens.issue(loggedIn)).limit(10_001).toList();
         ended.forEach(tokens::end);
         assertThat(tokens.verify(ended.get(0), with(deployer)).name()).isEqualTo("deployer");
         refused(ended.get(1), with(deployer), "not valid");
@@ -82,7 +84,7 @@ class LoginTokensTest {
 
     @Test
     void aVerifiedTokenIsInvalidAfterItsUserOrPasswordHasChanged() {
-        String token = tokens.issue(deployer);
+        String token = tokens.issue(loggedIn);
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         refused(token, with(), "not valid");
         refused(token, with(new User(deployer.principal(), "another hash")), "not valid");
@@ -94,7 +96,7 @@ class LoginTokensTest {
         byte[] key = new byte[32];
         key[0] = 1;
         LoginTokens other = new LoginTokens(key, 2_000, () -> wallMs);
-        String token = other.issue(deployer);
+        String token = other.issue(loggedIn);
         refused(token, with(deployer), "not valid");
         tokens.accept("another", other.key());
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
@@ -106,7 +108,7 @@ class LoginTokensTest {
     void theTokenOfAServerThatHasLeftIsRefusedAlthoughItWasValidBefore() {
         byte[] key = new byte[32];
         key[0] = 1;
-        String token = new LoginTokens(key, 2_000, () -> wallMs).issue(deployer);
+        String token = new LoginTokens(key, 2_000, () -> wallMs).issue(loggedIn);
         tokens.accept("another", key);
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         tokens.refuse("another");
@@ -115,7 +117,7 @@ class LoginTokensTest {
 
     @Test
     void aTokenHasTheCurrentGrantsOfItsUser() {
-        String token = tokens.issue(deployer);
+        String token = tokens.issue(loggedIn);
         assertThat(tokens.verify(token, with(deployer)).mayEverywhere(Role.READ))
                 .isFalse();
         User promoted = new User(new Principal("deployer", List.of(new Grant(Role.READ, "*", ""))), UsersText.SECRET);
@@ -125,7 +127,7 @@ class LoginTokensTest {
 
     @Test
     void anAlteredCopyOfAVerifiedTokenIsRefused() {
-        String token = tokens.issue(deployer);
+        String token = tokens.issue(loggedIn);
         assertThat(tokens.verify(token, with(deployer)).name()).isEqualTo("deployer");
         for (int at = 0; at < token.length(); at++) {
             String altered = token.substring(0, at) + (token.charAt(at) == 'A' ? 'g' : 'A') + token.substring(at + 1);
@@ -136,7 +138,7 @@ class LoginTokensTest {
     /** Base64 decoders ignore padding, spaces and the last bits of the last letter. */
     @Test
     void otherFormsOfAValidTokenAreRefused() {
-        String token = tokens.issue(deployer);
+        String token = tokens.issue(loggedIn);
         String letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
         int last = letters.indexOf(token.charAt(token.length() - 1));
         String sameBytes = token.substring(0, token.length() - 1) + letters.charAt(last ^ 1);

@@ -9,6 +9,8 @@ import io.roster.client.internal.loop.EventLoop;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.LoginResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,18 @@ final class Login {
     private final TokenCredentials credentials;
     private EventLoop.@Nullable Timer renewal;
     private boolean isClosed;
+
+    /** The calls that wait for the renewal in progress; null if there is none. */
+    private @Nullable List<Consumer<Boolean>> waiting;
+
+    /** Whether the last renewal has failed. Then only its timer starts the next one. */
+    private boolean hasFailed;
+
+    /** Whether a rejected call has just started a renewal. A server that rejects new tokens too must not cause a loop. */
+    private boolean isPaused;
+
+    /** Counts the tokens. */
+    private int number;
 
     Login(EventLoop loop, Channel channel, ClientIdentity identity, Runnable onDenied) {
         this.onDenied = onDenied;
@@ -57,6 +71,37 @@ final class Login {
             credentials.set(token.secret());
         }
         onReady.run();
+    }
+
+    /** Identifies the present token. */
+    int tokenNumber() {
+        return number;
+    }
+
+    /**
+     * The server has rejected a token early, as after a jump of its clock or a new hash of the same password. Logs in
+     * again if that is possible.
+     *
+     * @param done learns whether there is a newer token; not called if the login is closed before
+     */
+    void onRejected(int tokenNumber, Consumer<Boolean> done) {
+        assert loop.inLoop();
+        if (tokenNumber != number) {
+            done.accept(true);
+        } else if (waiting != null) {
+            waiting.add(done);
+        } else if (!isPaused
+                && !hasFailed
+                && !isClosed
+                && renewal != null
+                && identity instanceof ClientIdentity.Password password) {
+            renewal.cancel();
+            isPaused = true;
+            loop.schedule(RETRY_MS, () -> isPaused = false);
+            renew(password).add(done);
+        } else {
+            done.accept(false);
+        }
     }
 
     /** Ends the renewals. */
@@ -110,6 +155,7 @@ final class Login {
     private void accept(ClientIdentity.Password password, LoginResponse response) {
         if (!response.getAccessToken().isEmpty()) {
             credentials.set(response.getAccessToken());
+            number++;
             long lifetimeMs = Math.max(response.getExpiresInMs(), MIN_LIFETIME_MS);
             renewAfter(lifetimeMs - lifetimeMs / 5, password);
         }
@@ -117,11 +163,29 @@ final class Login {
 
     /** A failed renewal does not end the session: a stream outlives the token with which it was opened. */
     private void renewAfter(long delayMs, ClientIdentity.Password password) {
-        renewal = loop.schedule(
-                delayMs,
-                () -> logIn(password, () -> log.debug("{} has logged in again", password), cause -> {
+        renewal = loop.schedule(delayMs, () -> renew(password));
+    }
+
+    /** Returns the list of those who learn the outcome. */
+    private List<Consumer<Boolean>> renew(ClientIdentity.Password password) {
+        List<Consumer<Boolean>> calls = new ArrayList<>();
+        waiting = calls;
+        Consumer<Boolean> finish = isRenewed -> {
+            waiting = null;
+            hasFailed = !isRenewed;
+            calls.forEach(call -> call.accept(isRenewed));
+        };
+        logIn(
+                password,
+                () -> {
+                    log.debug("{} has logged in again", password);
+                    finish.accept(true);
+                },
+                cause -> {
                     log.warn("{}; trying again in {} ms", cause, RETRY_MS);
                     renewAfter(RETRY_MS, password);
-                }));
+                    finish.accept(false);
+                });
+        return calls;
     }
 }

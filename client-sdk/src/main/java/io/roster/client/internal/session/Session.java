@@ -220,6 +220,7 @@ public final class Session {
 
         private final Consumer<R> onResponse;
         private final Consumer<Status> onEnd;
+        private final int tokenNumber = login.tokenNumber();
 
         /** gRPC serializes the callbacks that use it. */
         private boolean wasAccepted;
@@ -238,11 +239,23 @@ public final class Session {
         @Override
         public void onError(Throwable failure) {
             Status status = Status.fromThrowable(failure);
-            // An accepted stream also ends like this when its login expires. The next attempt shows if access is gone.
+            // An accepted stream also ends like this when its login is revoked. The next attempt shows if access is
+            // gone.
             if (!wasAccepted && status.getCode() == Status.Code.UNAUTHENTICATED) {
-                loop.execute(owner::onDenied);
+                loop.execute(() -> login.onRejected(tokenNumber, isRenewed -> onRejected(status, isRenewed)));
+            } else {
+                loop.execute(() -> onEnd.accept(status));
             }
-            loop.execute(() -> onEnd.accept(status));
+        }
+
+        /** With a newer token the failure is temporary, so the caller repeats the call. */
+        private void onRejected(Status status, boolean isRenewed) {
+            if (isRenewed) {
+                onEnd.accept(Status.UNAVAILABLE.withDescription(status.getDescription()));
+            } else {
+                owner.onDenied();
+                onEnd.accept(status);
+            }
         }
 
         @Override

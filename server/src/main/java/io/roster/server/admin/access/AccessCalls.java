@@ -9,10 +9,12 @@ import io.roster.proto.v1.ListPrincipalsResponse;
 import io.roster.proto.v1.ListUserRolesResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
+import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Accounts;
 import io.roster.server.security.AuditDetails;
+import io.roster.server.security.LoginRevoker;
 import io.roster.server.security.PrincipalView;
 import io.roster.server.security.Role;
 import java.util.ArrayList;
@@ -32,16 +34,24 @@ public final class AccessCalls {
                         .addAllPrincipals(Lists.transform(operations.principals(caller), AccessCalls::message))
                         .build());
         methods.now(OperatorGrpc.getListUserRolesMethod(), (request, caller) -> roles(operations.accounts(caller)));
-        methods.empty(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
+        methods.later(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
             var grants = grants(user.getGrantsList());
             String password = user.hasPassword() ? user.getPassword() : null;
             return operations.change(
-                    caller,
-                    "SetUser",
-                    user.getName(),
-                    AuditDetails.of(grants, user.getRolesList()),
-                    editor -> editor.setUser(user.getName(), password, grants, user.getRolesList()));
+                    caller, "SetUser", user.getName(), AuditDetails.of(grants, user.getRolesList()), editor -> {
+                        SetUserResponse.Builder response = SetUserResponse.newBuilder();
+                        if (password != null && editor.accounts().find(user.getName()) != null) {
+                            response.setNotice(LoginRevoker.afterPasswordChange(user.getName()));
+                        }
+                        return editor.setUser(user.getName(), password, grants, user.getRolesList())
+                                .thenApply(done -> response.build());
+                    });
         });
+        methods.empty(
+                OperatorGrpc.getRevokeLoginsMethod(),
+                (whose, caller) -> whose.hasProvider()
+                        ? operations.revokeProvider(caller, whose.getProvider())
+                        : operations.revokeUser(caller, whose.getUser()));
         methods.empty(
                 OperatorGrpc.getDeleteUserMethod(),
                 (user, caller) -> operations.change(

@@ -62,6 +62,20 @@ public final class AccessOperations {
                         access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
     }
 
+    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. */
+    public CompletableFuture<Void> revokeUser(Caller caller, String user) {
+        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user));
+    }
+
+    /** Revokes the logins of all users of an identity provider. */
+    public CompletableFuture<Void> revokeProvider(Caller caller, String provider) {
+        return change(
+                caller,
+                "RevokeLogins",
+                "provider " + provider,
+                editor -> access.revoker().revokeProvider(provider));
+    }
+
     /** Gives the caller another password; this needs no permission. */
     public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
         return access.editor().setOwnPassword(caller, action, password);

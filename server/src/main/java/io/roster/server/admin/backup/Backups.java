@@ -16,6 +16,7 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.security.OpenCalls;
 import io.roster.server.security.Permission;
 import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.CallerAttributes;
@@ -97,7 +98,7 @@ public final class Backups implements Feature {
     private void run(Caller caller, boolean allowsStale, Transfer transfer) {
         RegistryException failure;
         try {
-            send(allowsStale, transfer);
+            send(caller, allowsStale, transfer);
             audit(caller, "OK");
             transfer.end();
             return;
@@ -113,7 +114,8 @@ public final class Backups implements Feature {
         transfer.fail(failure);
     }
 
-    private void send(boolean allowsStale, Transfer transfer) throws IOException {
+    private void send(Caller caller, boolean allowsStale, Transfer transfer) throws IOException {
+        OpenCalls.Entry revocable = context.access().openCalls().add(caller, transfer::revoke);
         try (LiveBackup backup = store().backUp(allowsStale)) {
             transfer.begin(BackupSummary.newBuilder()
                     .setBytes(backup.bytes())
@@ -121,6 +123,7 @@ public final class Backups implements Feature {
                     .build());
             backup.writeTo(transfer);
         } finally {
+            revocable.remove();
             running.release();
         }
     }

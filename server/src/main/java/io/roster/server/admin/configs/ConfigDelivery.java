@@ -16,6 +16,8 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Grant;
+import io.roster.server.security.OpenCalls;
+import io.roster.server.security.Standing;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +99,8 @@ public final class ConfigDelivery {
     }
 
     /**
-     * The content of a version that exists. Fails with FAILED_PRECONDITION if it should be decrypted and cannot be.
+     * The content of a version that exists. Fails with FAILED_PRECONDITION if it should be decrypted and cannot be, and with
+     * UNAUTHENTICATED if it holds a secret and the caller's credential is not current.
      *
      * @param action the request, for the audit log
      */
@@ -105,10 +108,13 @@ public final class ConfigDelivery {
         ConfigVersion version = Objects.requireNonNull(wanted.version());
         ConfigKey stored = Objects.requireNonNull(wanted.entry()).key();
         if (!decryptsFor(caller, wanted.entry()) || wanted.md5().equals(decrypted.md5(stored, version))) {
-            return configs.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
+            // A caller that was revoked since its authorization has no grants, and must not get the ciphertext.
+            return access.standing(caller) == Standing.REVOKED
+                    ? CompletableFuture.failedFuture(OpenCalls.revoked())
+                    : configs.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
         }
         configs.countRead();
-        return CompletableFuture.supplyAsync(() -> decrypted.read(stored, version), threads)
+        return CompletableFuture.supplyAsync(() -> decrypt(caller, stored, version), threads)
                 .whenComplete((content, failure) -> {
                     if (failure != null || content.holdsSecrets()) {
                         audit(caller, action, stored, version.revision(), failure);
@@ -116,12 +122,39 @@ public final class ConfigDelivery {
                 });
     }
 
+    private DeliveredContent decrypt(Caller caller, ConfigKey stored, ConfigVersion version) {
+        DeliveredContent content = decrypted.read(stored, version);
+        if (content.holdsSecrets()) {
+            access.requireCurrent(caller);
+        }
+        return content;
+    }
+
     private void audit(Caller caller, String action, ConfigKey stored, long revision, @Nullable Throwable failure) {
         Read read = new Read(caller.authenticatedName(), Text.host(caller.from()), revision, failure != null);
         if (audited.asMap().putIfAbsent(read, true) == null) {
             String subject = stored + " revision " + revision + " (" + action + ')';
-            access.auditAccess(caller, "Secrets.Decrypt", subject, failure == null ? "OK" : "cannot be decrypted");
+            String failed = isWithheld(failure) ? "withheld: the credential is not current" : "cannot be decrypted";
+            access.auditAccess(caller, "Secrets.Decrypt", subject, failure == null ? "OK" : failed);
         }
+    }
+
+    /** Whether {@link #read} has failed because of the caller's credential. */
+    public static boolean isWithheld(@Nullable Throwable failure) {
+        return failure != null
+                && Futures.cause(failure) instanceof RegistryException rejection
+                && rejection.code() == RegistryException.Code.UNAUTHENTICATED;
+    }
+
+    /** Whether {@link #read} would fail so, for a version of which {@link #mustRead} has just been true. */
+    public boolean withholds(Caller caller, ResolvedConfig wanted) {
+        ConfigEntry entry = wanted.entry();
+        ConfigVersion version = wanted.version();
+        return entry != null
+                && version != null
+                && access.standing(caller).isOutdated()
+                && decryptsFor(caller, entry)
+                && !wanted.md5().equals(decrypted.md5(entry.key(), version));
     }
 
     /** Whether {@link #read} has failed because of a sealed value. */

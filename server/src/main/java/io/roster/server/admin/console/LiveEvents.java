@@ -7,6 +7,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.OpenCalls;
 import io.roster.server.transport.http.EventStream;
 import io.roster.server.transport.http.Exchange;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ final class LiveEvents {
         private String lastId;
         private long sentAtMs;
         private long tickedAtMs;
+        private OpenCalls.Entry revocable = OpenCalls.Entry.NONE;
 
         Page(EventStream stream, Budget.Reservation place, @Nullable ServiceName service, String lastId) {
             this.stream = stream;
@@ -94,6 +96,7 @@ final class LiveEvents {
             page.tickedAtMs = loop.nowMs();
             page.stream.send("open", page.lastId, "{}");
             pages.add(page);
+            page.revocable = exchange.endWhenRevoked(revoked -> loop.execute(page.stream::close));
             if (timer == null) {
                 timer = loop.every(CHECK_MS, this::check);
             }
@@ -104,6 +107,7 @@ final class LiveEvents {
         pages.removeIf(page -> {
             boolean isClosed = !page.stream.isOpen();
             if (isClosed) {
+                page.revocable.remove();
                 page.place.end();
             }
             return isClosed;
@@ -144,11 +148,8 @@ final class LiveEvents {
     /** Ends all streams. Pages connect again, so that their permissions are checked again. */
     void endAll() {
         loop.execute(() -> {
-            pages.forEach(page -> {
-                page.stream.close();
-                page.place.end();
-            });
-            pages.clear();
+            pages.forEach(page -> page.stream.close());
+            removeClosed();
         });
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.server;
 
+import com.google.common.collect.Multiset;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.admin.api.AdminContext;
@@ -10,6 +11,7 @@ import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.health.probe.CheckStats;
+import io.roster.server.security.Standing;
 import io.roster.server.transport.PortLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,10 @@ public final class Counters {
                 .summed("subscriptions", context.fanouts().subscriptionCount());
         gauge("roster_streams", "Open gRPC streams")
                 .summed("streams", server.streams().count());
+        Multiset<Standing> logins = context.access().openCalls().count();
+        gauge("roster_outdated_streams", "Streams that get no new secrets until they log in again")
+                .summed("expired_streams", logins.count(Standing.EXPIRED), "login", "expired")
+                .summed("superseded_streams", logins.count(Standing.SUPERSEDED), "login", "superseded");
         gauge("roster_connections", "Open connections of all ports")
                 .summed("connections", ports(server, port -> port.connections().count()));
         gauge("roster_held_removals", "Evictions that self-preservation has suspended")

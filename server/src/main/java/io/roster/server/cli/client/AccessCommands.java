@@ -11,6 +11,7 @@ import io.roster.proto.v1.ListPrincipalsRequest;
 import io.roster.proto.v1.ListPrincipalsResponse;
 import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.SetUserRequest;
+import io.roster.proto.v1.SetUserResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -97,10 +98,12 @@ final class AccessCommands {
                     .addAllGrants(grants(grants))
                     .addAllRoles(roles);
             String password = Terminal.password("Password for " + name + " (empty: keep it)");
-            print(
-                    server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build()),
-                    "Saved.",
-                    out);
+            SetUserResponse saved =
+                    server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build());
+            print(saved, "Saved.", out);
+            if (!saved.getNotice().isEmpty()) {
+                invocation.warn(saved.getNotice());
+            }
         }
     }
 

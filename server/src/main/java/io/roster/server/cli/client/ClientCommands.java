@@ -97,6 +97,7 @@ public final class ClientCommands {
         ALL.put("user list", AccessCommands.ListAll.class);
         ALL.put("user set", AccessCommands.SetUser.class);
         ALL.put("user delete", AccessCommands.DeleteUser.class);
+        ALL.put("user revoke", RevokeCommand.class);
         ALL.put("token list", AccessCommands.ListAll.class);
         ALL.put("token create", AccessCommands.CreateToken.class);
         ALL.put("token delete", AccessCommands.DeleteToken.class);

@@ -7,6 +7,7 @@ import io.roster.proto.v1.AcknowledgeConfigRequest;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -87,7 +88,14 @@ final class ConfigFollower {
             try (Connection server = isFirst ? first : servers.open()) {
                 followOn(server, isDone);
             } catch (StatusRuntimeException failure) {
-                // A watch also ends when its login expires. Only the next attempt shows whether access is gone.
+                if (ErrorText.LOGIN_OUTDATED
+                                .english()
+                                .equals(failure.getStatus().getDescription())
+                        && wasAnswered) {
+                    // A secret waits for a new login, which the next connection makes.
+                    continue;
+                }
+                // A watch also ends when its login is revoked. Only the next attempt shows whether access is gone.
                 if (wasAnswered) {
                     warnings.accept("the watch has ended (" + failure.getMessage() + "); reconnecting");
                 } else if (isFirst || isPermanent(failure)) {

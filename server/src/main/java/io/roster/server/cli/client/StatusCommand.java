@@ -48,6 +48,12 @@ final class StatusCommand extends ServerCommand {
                     all.getConfirmedDeregistrations() + " confirmed by all subscribers, "
                             + all.getUnconfirmedDeregistrations() + " not");
         }
+        if (all.getSupersededStreams() + all.getExpiredStreams() > 0) {
+            table.row(
+                    "Outdated logins",
+                    all.getSupersededStreams() + " streams with a former password or key (roster user revoke), "
+                            + all.getExpiredStreams() + " with an expired login");
+        }
         if (all.getHeldRemovals() > 0) {
             table.row("Held removals", all.getHeldRemovals() + " (roster held)");
         }

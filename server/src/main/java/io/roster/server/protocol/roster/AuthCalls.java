@@ -4,11 +4,13 @@ package io.roster.server.protocol.roster;
 
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.v1.AuthGrpc;
+import io.roster.proto.v1.ChangePasswordResponse;
 import io.roster.proto.v1.LoginResponse;
 import io.roster.proto.v1.PollDeviceLoginResponse;
 import io.roster.proto.v1.StartDeviceLoginResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.protocol.ProtocolContext;
+import io.roster.server.security.LoginRevoker;
 import io.roster.server.security.LoginService;
 import io.roster.server.security.SingleSignOn;
 import io.roster.server.security.oidc.LoginFlows;
@@ -33,7 +35,7 @@ final class AuthCalls {
             return logins.login(request.getUser(), request.getPassword(), Text.host(caller.from()))
                     .thenApply(AuthCalls::loggedIn);
         });
-        methods.empty(
+        methods.later(
                 AuthGrpc.getChangePasswordMethod(),
                 (request, caller) -> shared.access()
                         .editor()
@@ -41,7 +43,10 @@ final class AuthCalls {
                                 request.getUser(),
                                 request.getOldPassword(),
                                 request.getNewPassword(),
-                                Text.host(caller.from())));
+                                Text.host(caller.from()))
+                        .thenApply(done -> ChangePasswordResponse.newBuilder()
+                                .setNotice(LoginRevoker.afterPasswordChange(request.getUser()))
+                                .build()));
         methods.later(
                 AuthGrpc.getStartDeviceLoginMethod(),
                 (request, caller) -> shared.access()

@@ -72,6 +72,12 @@ public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
         throw invalid("alg", jwt.getHeader().getAlgorithm(), "RSA or ECDSA, such as RS256 or ES256");
     }
 
+    /** When the token was issued, in milliseconds since 1970; 0 if it does not say. */
+    public long issuedMs() {
+        Date issued = claims.getIssueTime() == null ? claims.getNotBeforeTime() : claims.getIssueTime();
+        return issued == null ? 0 : issued.toInstant().toEpochMilli();
+    }
+
     /** When the token is no longer accepted, in milliseconds since 1970. */
     public long endMs() {
         Date expiry = claims.getExpirationTime();

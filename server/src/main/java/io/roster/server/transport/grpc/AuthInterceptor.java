@@ -5,6 +5,7 @@ package io.roster.server.transport.grpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -44,8 +45,12 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
         }
-        return next.startCall(
-                principal == null ? call : new AttributedCall<>(call, CallerAttributes.PRINCIPAL, principal), headers);
+        if (principal == null) {
+            return next.startCall(call, headers);
+        }
+        ServerCall<Q, R> known = new AttributedCall<>(call, CallerAttributes.PRINCIPAL, principal);
+        boolean isStream = call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY;
+        return next.startCall(isStream ? new AttributedCall<>(known, CallerAttributes.ACCESS, access) : known, headers);
     }
 
     private @Nullable Principal principal(Attributes call, Metadata headers, String method) {

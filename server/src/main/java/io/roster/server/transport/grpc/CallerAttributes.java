@@ -4,17 +4,29 @@ package io.roster.server.transport.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.Caller;
+import io.roster.server.security.OpenCalls;
 import io.roster.server.security.Principal;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 
 /** Finds the authenticated caller in the attributes of a gRPC call. Thread: any. */
 public final class CallerAttributes {
 
     static final Attributes.Key<Principal> PRINCIPAL = Attributes.Key.create("principal");
 
+    /** Only streams have it. */
+    static final Attributes.Key<AccessControl> ACCESS = Attributes.Key.create("access");
+
     private CallerAttributes() {}
+
+    /** Adds a stream to the {@link OpenCalls}, if its caller has a credential. */
+    static OpenCalls.Entry endWhenRevoked(Attributes call, Consumer<RegistryException> end) {
+        AccessControl access = call.get(ACCESS);
+        return access == null ? OpenCalls.Entry.NONE : access.openCalls().add(of(access, call), end);
+    }
 
     /**
      * The attributes of a call that did not come over gRPC.

@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.roster.server.security.OpenCalls;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -27,16 +28,21 @@ final class LibraryCalls implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Open<Q, R> open = new Open<>(call);
         calls.add(open);
-        return new SimpleForwardingServerCallListener<>(next.startCall(open, headers)) {
+        ServerCall.Listener<Q> listener = next.startCall(open, headers);
+        OpenCalls.Entry revocable =
+                CallerAttributes.endWhenRevoked(call.getAttributes(), revoked -> GrpcErrors.close(open, revoked));
+        return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onComplete() {
                 calls.remove(open);
+                revocable.remove();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
                 calls.remove(open);
+                revocable.remove();
                 super.onCancel();
             }
         };

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.client.CloseReason;
@@ -9,6 +10,7 @@ import io.roster.server.client.PrincipalUsage;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanout;
+import io.roster.server.security.OpenCalls;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   open --refused--> ended
  *    |
- *    '--admitted--> handle, onWritable ... --end, break, slow consumer, error--> onEnd --call over--> not counted
+ *    '--admitted--> handle, onWritable ... --end, break, slow consumer, revoked--> onEnd --call over--> not counted
  * </pre>
  *
  * <p>Thread: gRPC may call from any thread; everything is posted to the loop of the stream's {@link Fanout}, which on
@@ -41,6 +43,8 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     private final StreamLimits limits;
     private final PeerAddress peer;
     private final GrpcOutboundStream out;
+    private final Attributes attributes;
+    private OpenCalls.Entry revocable = OpenCalls.Entry.NONE;
     private boolean isCounted;
     private boolean hasEnded;
 
@@ -53,6 +57,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.limits = limits;
+        this.attributes = call.getAttributes();
         this.peer = PeerAddress.of(call.getAttributes());
         this.countedSinceMs = loop.nowMs();
         this.out =
@@ -67,6 +72,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
                 isCounted = true;
                 out.open();
                 onOpen();
+                revocable = CallerAttributes.endWhenRevoked(attributes, revoked -> onLoop(() -> refuse(revoked)));
             } catch (RegistryException refusal) {
                 log.debug("stream from {} refused: {}", peer.address(), refusal.getMessage());
                 refuse(refusal);
@@ -136,6 +142,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
 
     private void onCallOver(String message) {
         out.releaseUnread();
+        revocable.remove();
         if (isCounted) {
             isCounted = false;
             limits.leave(peer);

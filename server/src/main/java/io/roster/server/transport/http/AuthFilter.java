@@ -111,7 +111,7 @@ record AuthFilter(AccessControl access) {
 
     private void proceed(Exchange exchange, Router.Route route, @Nullable Principal principal) {
         Caller caller = access.caller(principal, exchange.from());
-        exchange.authenticated(caller);
+        exchange.authenticated(caller, access.openCalls());
         access.authorizeCall(caller, route.permission(), exchange.action());
         exchange.decode(route);
         route.call().answer(exchange);

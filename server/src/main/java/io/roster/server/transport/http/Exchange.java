@@ -11,6 +11,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.security.OpenCalls;
 import io.roster.server.security.Principal;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
@@ -59,6 +60,7 @@ public final class Exchange {
     private volatile @Nullable RequestBody received;
     private volatile Executor executor;
     private volatile @Nullable Caller caller;
+    private volatile @Nullable OpenCalls openCalls;
 
     Exchange(HttpConnection connection, RequestHandler handler, HttpRequest head) {
         this.connection = connection;
@@ -189,8 +191,15 @@ public final class Exchange {
         return connection.channel();
     }
 
-    void authenticated(Caller known) {
+    void authenticated(Caller known, OpenCalls calls) {
         caller = known;
+        openCalls = calls;
+    }
+
+    /** Adds a request that stays open to the {@link OpenCalls}. */
+    public OpenCalls.Entry endWhenRevoked(Consumer<RegistryException> end) {
+        OpenCalls calls = openCalls;
+        return calls == null ? OpenCalls.Entry.NONE : calls.add(caller(), end);
     }
 
     /** The caller of the request. */
@@ -311,22 +320,31 @@ public final class Exchange {
     /**
      * Continues on the port's threads when a time has passed: after at most {@value #MAX_WAIT_MS} ms, and before the
      * connection counts as idle. If the client leaves or the port is full, it continues earlier. No thread waits. The request
-     * forgets its parameters, so that it needs little memory.
+     * forgets its parameters, so that it needs little memory. If its credential is revoked, it fails at once, and then continues.
      *
      * @return answers the request earlier
      */
     public Held answerAfter(long ms, Consumer<Exchange> answer) {
         forget();
         long waitMs = Math.min(ms, Math.min(MAX_WAIT_MS, handler.idleMs() / 2));
-        Runnable timeIsUp = () -> continueLater(() -> answer.accept(this));
+        CompletableFuture<Consumer<Exchange>> first = new CompletableFuture<>();
+        Runnable timeIsUp = () -> first.complete(answer);
         Future<?> timer = connection.channel().eventLoop().schedule(timeIsUp, waitMs, TimeUnit.MILLISECONDS);
-        connection.holdBack(() -> {
+        connection.holdBack(timeIsUp);
+        OpenCalls.Entry revocable = endWhenRevoked(revoked -> first.complete(same -> {
+            fail(api.error(revoked));
+            answer.accept(this);
+        }));
+        var unused = first.thenAccept(chosen -> {
             timer.cancel(false);
-            timeIsUp.run();
+            revocable.remove();
+            continueLater(() -> chosen.accept(this));
         });
+        // A poll that has ended just as its time was up gets no answer from the timer.
         return earlier -> {
-            timer.cancel(false);
-            continueLater(() -> earlier.accept(this));
+            if (!first.complete(earlier)) {
+                continueLater(() -> earlier.accept(this));
+            }
         };
     }
 

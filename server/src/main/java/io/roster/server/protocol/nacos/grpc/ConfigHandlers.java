@@ -25,6 +25,7 @@ import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,7 @@ final class ConfigHandlers {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
         configs.authorize(request.caller(), Role.READ, key, request.type());
+        request.session().configs().requireListened(request.caller(), Stream.of(key));
         ResolvedConfig wanted = resolve(key, request, body.tag);
         ConfigVersion version = wanted.version();
         if (version == null) {

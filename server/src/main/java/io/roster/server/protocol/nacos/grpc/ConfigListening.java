@@ -17,6 +17,8 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Principal;
+import io.roster.server.security.Standing;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,6 +178,9 @@ final class ConfigListening implements ListeningClients.Waiter {
             Caller caller,
             String ip,
             BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
+        if (isListening) {
+            requireListened(caller, named.stream().map(this::key));
+        }
         client = client(caller, ip);
         if (session == null) {
             boolean isResumed =
@@ -196,7 +202,8 @@ final class ConfigListening implements ListeningClients.Waiter {
                     } else if (key != null && readable.test(key)) {
                         try {
                             Listener listener = add(key, each);
-                            if (hasChanged(key, listener)) {
+                            // After a failed read, clients would listen again at once.
+                            if (hasChanged(key, listener) && !isWithheld(key)) {
                                 listener.knowsOfChange = true;
                                 changed.add(each);
                             }
@@ -206,6 +213,31 @@ final class ConfigListening implements ListeningClients.Waiter {
                     }
                 },
                 () -> done.accept(refusal.get(), changed));
+    }
+
+    /**
+     * An outdated login keeps the configurations that it listens to, and gets no others.
+     *
+     * @throws RegistryException UNAUTHENTICATED if it names another one
+     */
+    void requireListened(Caller sender, Stream<@Nullable ConfigKey> named) {
+        Standing standing = context.shared().access().standing(sender);
+        if (standing.isOutdated() && !named.allMatch(key -> key == null || listeners.containsKey(key))) {
+            throw RegistryException.of(
+                    RegistryException.Code.UNAUTHENTICATED,
+                    (standing == Standing.EXPIRED ? ErrorText.TOKEN_EXPIRED : ErrorText.TOKEN_INVALID).of());
+        }
+    }
+
+    private boolean isWithheld(ConfigKey key) {
+        return configs.delivery().withholds(caller, configs.all().resolve(key, client));
+    }
+
+    /** The client has a new token, so it can read the secrets that were withheld. */
+    void onNewLogin() {
+        if (context.shared().access().standing(caller).isOutdated()) {
+            onSecretsChanged();
+        }
     }
 
     /** The key of a configuration; null if the name is invalid. The other names of the request still count. */

@@ -63,6 +63,7 @@ final class NacosSession implements OutboundStream {
     private final FuzzyWatches watches;
     private final ConfigListening configs;
     private final FuzzyWatches configWatches;
+    private final SessionLogins logins;
     private final long openedMs;
     private boolean hasEnded;
 
@@ -94,6 +95,8 @@ final class NacosSession implements OutboundStream {
         this.configs = new ConfigListening(
                 context, loop, out, connection, client.info().labels());
         this.configWatches = new FuzzyWatches(context, context.configWatches(), loop, out);
+        this.logins = new SessionLogins(
+                context.shared().access().openCalls(), revoked -> loop.execute(() -> onRevoked(revoked)));
         context.keepAlive(fanout).add(this);
     }
 
@@ -120,6 +123,19 @@ final class NacosSession implements OutboundStream {
     /** Runs a task on the session's loop. Any thread. */
     void onLoop(Runnable task) {
         loop.run(task);
+    }
+
+    SessionLogins logins() {
+        return logins;
+    }
+
+    /** Its instances stay for a moment, since a client that can log in again registers them on its next connection. */
+    private void onRevoked(RegistryException revoked) {
+        if (!hasEnded) {
+            isReplaced = true;
+            out.close(revoked);
+            end(CloseReason.GRACEFUL, revoked.text());
+        }
     }
 
     /** The client has sent something. */
@@ -370,6 +386,7 @@ final class NacosSession implements OutboundStream {
             hasEnded = true;
             context.keepAlive(fanout).remove(this);
             outbox.close(reason);
+            logins.close();
             watches.close();
             configs.close(ending);
             configWatches.close();

@@ -36,6 +36,9 @@ final class RequestDispatcher {
     private static final Set<String> REPEATED =
             Set.of("InstanceRequest", "BatchInstanceRequest", "SubscribeServiceRequest");
 
+    /** Requests with which a listener gets a change. They may have the outdated token of their connection. */
+    private static final Set<String> OF_LISTENERS = Set.of("ConfigBatchListenRequest", "ConfigQueryRequest");
+
     private final NacosContext context;
     private final RequestHandlers handlers;
     private final int maxMessageBytes;
@@ -97,15 +100,7 @@ final class RequestDispatcher {
     /** Authorizes the caller before the body is parsed, so that a request without credentials costs little. */
     private void handle(
             NacosSession session, Handler handler, InboundPayload payload, ResponseWriter response, Attributes call) {
-        Caller caller;
-        try {
-            caller = caller(call, payload);
-        } catch (RegistryException invalidToken) {
-            if (REPEATED.contains(payload.type())) {
-                session.onRefused(payload.accessToken());
-            }
-            throw invalidToken;
-        }
+        Caller caller = caller(session, call, payload);
         session.touch();
         context.shared().clients().usages().identify(session.client(), caller.authenticatedName());
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
@@ -141,17 +136,33 @@ final class RequestDispatcher {
      *
      * @throws RegistryException UNAUTHENTICATED if the token is not valid
      */
-    private Caller caller(Attributes call, InboundPayload request) {
+    private Caller caller(NacosSession session, Attributes call, InboundPayload request) {
         AccessControl access = context.shared().access();
         NacosConnection connection = NacosConnection.of(call);
         if (!access.isOn()) {
             return connection.anonymous();
         }
         String token = request.accessToken();
-        if (token.isEmpty()) {
-            return CallerAttributes.of(access, call);
+        Caller earlier =
+                OF_LISTENERS.contains(request.type()) ? session.logins().acceptedBefore(token) : null;
+        if (earlier != null && access.standing(earlier).isOutdated()) {
+            return earlier;
         }
         String from = connection.peer().address();
-        return access.caller(access.authenticateToken(token, from, request.type()), from);
+        Caller caller;
+        try {
+            caller = token.isEmpty()
+                    ? CallerAttributes.of(access, call)
+                    : access.caller(access.authenticateToken(token, from, request.type()), from);
+        } catch (RegistryException invalidToken) {
+            if (REPEATED.contains(request.type())) {
+                session.onRefused(token);
+            }
+            throw invalidToken;
+        }
+        if (session.logins().onAuthenticated(token, caller)) {
+            session.configs().onNewLogin();
+        }
+        return caller;
     }
 }

@@ -125,6 +125,8 @@ public final class ConfigCalls {
             return ContentReads.deliver(configs, caller, wanted, GET)
                     .thenApply(content -> ConfigEncoder.delivered(key, version, content));
         }
+        // A caller that was revoked meanwhile has no grants, and must not get the ciphertext.
+        configs.authorize(caller, Role.READ, key, GET);
         String source = Objects.requireNonNull(wanted.entry()).key().namespace();
         return ContentReads.read(configs, version).thenApply(content -> {
             if (decrypts && SecretChecks.hasSealedValue(content)) {

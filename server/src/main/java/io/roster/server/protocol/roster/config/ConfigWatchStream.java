@@ -18,6 +18,7 @@ import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
@@ -32,7 +33,9 @@ import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
+import io.roster.server.security.OpenCalls;
 import io.roster.server.security.Role;
+import io.roster.server.security.Standing;
 import io.roster.server.text.ErrorText;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
@@ -428,7 +431,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         ConfigVersion version = wanted.version();
         if (version == null) {
             send(key, wanted, removal(key, wanted.entry()));
-        } else if (version.digest().length() > MAX_CONTENT_BYTES && !secrets.decrypts(wanted)) {
+        } else if (!fitsInEvent(version.digest().length()) && !secrets.decrypts(wanted)) {
             send(key, wanted, ConfigEncoder.version(key, version).build());
         } else {
             isReading = true;
@@ -450,13 +453,22 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
     }
 
+    /** A caller whose password was changed cannot request a content, so it gets longer ones at once. */
+    private boolean fitsInEvent(long bytes) {
+        return bytes <= MAX_CONTENT_BYTES || (!ContentStore.isLarge(bytes) && standing() == Standing.SUPERSEDED);
+    }
+
+    private Standing standing() {
+        return context.shared().access().standing(caller);
+    }
+
     private CompletableFuture<Configuration> read(ConfigKey key, ResolvedConfig wanted, ConfigVersion version) {
         if (!secrets.decrypts(wanted)) {
             return configs.content(version).thenApply(content -> ConfigEncoder.version(key, version, content));
         }
         return ContentReads.deliver(configs, caller, wanted, WATCH).thenApply(content -> {
             Configuration config = ConfigEncoder.delivered(key, version, content);
-            return config.getLength() > MAX_CONTENT_BYTES
+            return !fitsInEvent(config.getLength())
                     ? config.toBuilder().clearContent().build()
                     : config;
         });
@@ -466,12 +478,28 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private void onUnreadable(ConfigKey key, Throwable failure, SecretKeys tried) {
         if (!tried.equals(configs.delivery().keys())) {
             changed.add(key);
+        } else if (ConfigDelivery.isWithheld(failure)) {
+            onWithheld(key, failure);
         } else if (ConfigDelivery.isUndecryptable(failure)) {
             send(secrets.onFailure(key, failure));
         } else {
             log.error("the content of {} cannot be read", key, failure);
             refuse(RegistryException.of(
                     RegistryException.Code.INTERNAL, "a content cannot be read; see the log of the server"));
+        }
+    }
+
+    /**
+     * A secret needs a new login. A watch that follows nothing else ends: SDKs and commands of all releases then watch
+     * again with their newest token. Any other one continues for its other configurations.
+     */
+    private void onWithheld(ConfigKey key, Throwable failure) {
+        if (standing() == Standing.REVOKED) {
+            refuse(OpenCalls.revoked());
+        } else if (selected.hasPrefix() || selected.keys().size() > 1) {
+            send(secrets.onFailure(key, failure));
+        } else {
+            refuse(RegistryException.unavailable(ErrorText.LOGIN_OUTDATED.of()));
         }
     }
 
@@ -507,6 +535,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void send(ConfigKey key, ResolvedConfig wanted, Configuration config) {
+        // A revoked caller has no grants, so this may be the ciphertext.
+        if (standing() == Standing.REVOKED) {
+            refuse(OpenCalls.revoked());
+            return;
+        }
         versions.onSent(key, wanted);
         secrets.onSent(key);
         if (unconfirmed.contains(key)) {

@@ -67,6 +67,7 @@ final class WatchedSecrets {
         return ConfigEvent.newBuilder()
                 .setFailure(ConfigFailure.newBuilder()
                         .setKey(ConfigEncoder.key(key))
+                        .setLoginOutdated(ConfigDelivery.isWithheld(failure))
                         .setReason(String.valueOf(Futures.cause(failure).getMessage())));
     }
 

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.TestAccess;
 import io.roster.server.security.UsersText;
@@ -90,14 +91,14 @@ class RevokedPermissionTest {
     }
 
     @Test
-    void aRemovedUserReceivesNoLists() throws IOException {
+    void aRemovedUserLosesItsConnection() throws IOException {
         subscribes(consumer, auditor, "orders");
         subscribes(consumer, auditor, "stock");
         subscribes(consumer, developer, "orders-2");
         replaceUsers(others());
         publishes("orders", "stock", "orders-2");
-        assertThat(lists(consumer)).singleElement().asString().contains("\"name\":\"orders-2\"");
-        assertThat(consumer.ask("HealthCheckRequest", "{}")).contains("\"resultCode\":200");
+        assertThat(lists(consumer)).isEmpty();
+        assertThat(consumer.stream.status()).extracting(Status::getCode).isEqualTo(Status.Code.UNAUTHENTICATED);
     }
 
     @Test

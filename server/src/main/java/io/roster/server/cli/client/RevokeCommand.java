@@ -1,0 +1,43 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.client;
+
+import io.roster.proto.v1.RevokeLoginsRequest;
+import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code user revoke}. */
+@Command(description = "Ends all logins and streams of a user, or of all users of an identity provider.")
+final class RevokeCommand extends ServerCommand {
+
+    @Parameters(
+            paramLabel = "USER",
+            arity = "0..1",
+            description = "A local user, or PROVIDER#NAME as the audit log shows it.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--provider",
+            paramLabel = "NAME",
+            description = "An issuer or the LDAP directory, instead of a user.")
+    private @Nullable String provider;
+
+    @Override
+    void run(Connection server, PrintWriter out) {
+        RevokeLoginsRequest.Builder whose = RevokeLoginsRequest.newBuilder();
+        if (user != null && provider == null) {
+            whose.setUser(user);
+        } else if (user == null && provider != null) {
+            whose.setProvider(provider);
+        } else {
+            throw invocation.wrong("name either a user or --provider");
+        }
+        print(
+                server.operator().revokeLogins(whose.build()),
+                "Revoked. New logins still work, so a leaked password must be changed first.",
+                out);
+    }
+}
