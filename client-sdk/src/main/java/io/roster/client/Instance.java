@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.session.OwnAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

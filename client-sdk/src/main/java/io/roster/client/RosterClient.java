@@ -14,6 +14,7 @@ import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.Connector;
+import io.roster.client.internal.session.OwnAddress;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.SubscriptionKey;
 import io.roster.client.internal.subscription.ListenerThreads;

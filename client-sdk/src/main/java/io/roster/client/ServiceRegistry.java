@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.session.OwnAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,7 +55,8 @@ public interface ServiceRegistry {
 
     /**
      * Registers this program at a port, in the default group. As in Spring Cloud, its address is the IPv4 address of the first
-     * network interface that is up and not the loopback one; else an IPv6 address, else that of loopback. The log names it.
+     * network interface that is up and not the loopback one; else an IPv6 address, else one of the loopback interface. The log
+     * names it.
      *
      * @return the instance, with the chosen address
      */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.client.RosterException.Code;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Connector;
+import io.roster.client.internal.session.OwnAddress;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage.BodyCase;

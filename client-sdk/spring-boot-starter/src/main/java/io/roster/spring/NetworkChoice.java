@@ -3,16 +3,9 @@
 package io.roster.spring;
 
 import io.roster.client.Instance;
-import java.io.UncheckedIOException;
-import java.net.Inet4Address;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import io.roster.client.internal.session.OwnAddress;
+import io.roster.client.internal.session.OwnAddress.Candidate;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,32 +26,28 @@ record NetworkChoice(
 
     private static final Logger log = LoggerFactory.getLogger(NetworkChoice.class);
 
-    /** An address of a network interface that is up. */
-    record Candidate(String device, String displayName, InetAddress address) {
-
-        /** Without the scope of an IPv6 address, which other hosts do not know. */
-        String ip() {
-            return address.getHostAddress().split("%", 2)[0];
-        }
-    }
-
     static NetworkChoice of(Binder binder) {
         return binder.bindOrCreate("spring.cloud.inetutils", NetworkChoice.class);
     }
 
     static String addressOf(String device) {
-        List<Candidate> all = candidates();
+        List<Candidate> all = OwnAddress.candidates();
         return first(all.stream().filter(each -> each.device().equals(device)))
                 .orElseThrow(
                         () -> new SetupException("roster.instance.network-interface: " + device + " (expected: one of "
-                                + all.stream().map(Candidate::device).distinct().toList() + ")"));
+                                + all.stream()
+                                        .filter(each -> !each.address().isLinkLocalAddress())
+                                        .map(Candidate::device)
+                                        .distinct()
+                                        .toList()
+                                + ")"));
     }
 
     String address() {
         if (ignoredInterfaces.isEmpty() && preferredNetworks.isEmpty() && !useOnlySiteLocalInterfaces) {
             return Instance.ownAddress();
         }
-        return choose(candidates()).orElseGet(() -> {
+        return choose(OwnAddress.candidates()).orElseGet(() -> {
             log.warn("no address matches spring.cloud.inetutils; using the first network interface");
             return Instance.ownAddress();
         });
@@ -78,27 +67,6 @@ record NetworkChoice(
     }
 
     private static Optional<String> first(Stream<Candidate> candidates) {
-        return candidates
-                .min(Comparator.comparing(each -> !(each.address() instanceof Inet4Address)))
-                .map(Candidate::ip);
-    }
-
-    private static List<Candidate> candidates() {
-        try {
-            List<NetworkInterface> devices = Collections.list(NetworkInterface.getNetworkInterfaces());
-            devices.sort(Comparator.comparingInt(NetworkInterface::getIndex));
-            List<Candidate> all = new ArrayList<>();
-            for (NetworkInterface device : devices) {
-                if (device.isUp()) {
-                    String displayName = Objects.requireNonNullElse(device.getDisplayName(), device.getName());
-                    device.inetAddresses()
-                            .filter(address -> !address.isLinkLocalAddress())
-                            .forEach(address -> all.add(new Candidate(device.getName(), displayName, address)));
-                }
-            }
-            return all;
-        } catch (SocketException unreadable) {
-            throw new UncheckedIOException("cannot list the network interfaces", unreadable);
-        }
+        return OwnAddress.best(candidates).map(Candidate::ip);
     }
 }

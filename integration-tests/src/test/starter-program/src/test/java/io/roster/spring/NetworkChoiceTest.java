@@ -4,6 +4,7 @@ package io.roster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.client.internal.session.OwnAddress.Candidate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -22,6 +23,7 @@ class NetworkChoiceTest {
         "preferred-networks, 10.1, 10.1.2.3",
         "preferred-networks, .*[.]3, 10.1.2.3",
         "preferred-networks, fd00, fd00:0:0:0:0:0:0:1",
+        "preferred-networks, 10.1.0, 10.1.0.100",
         "preferred-networks, 192.168,",
         "use-only-site-local-interfaces, true, 172.17.0.1"
     })
@@ -31,6 +33,7 @@ class NetworkChoiceTest {
 
         assertThat(choice.choose(List.of(
                         candidate("lo", "127.0.0.1"),
+                        candidate("lo", "10.1.0.100"),
                         candidate("tun0", "192.0.2.1"),
                         candidate("docker0", "172.17.0.1"),
                         candidate("eth0", "fd00::1"),
@@ -38,7 +41,7 @@ class NetworkChoiceTest {
                 .isEqualTo(Optional.ofNullable(expected));
     }
 
-    private static NetworkChoice.Candidate candidate(String device, String ip) throws IOException {
-        return new NetworkChoice.Candidate(device, device, InetAddress.getByName(ip));
+    private static Candidate candidate(String device, String ip) throws IOException {
+        return new Candidate(0, device, device, device.equals("lo"), InetAddress.getByName(ip));
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.client;
+package io.roster.client.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,12 +18,16 @@ final class OwnAddressTest {
         "127.0.0.1 10.0.0.7 172.17.0.1,10.0.0.7",
         "169.254.0.1 fd00::1 10.0.0.7,10.0.0.7",
         "::1 fe80::1 fd00::1,fd00::1",
+        "lo=192.0.2.100 198.51.100.18,198.51.100.18",
+        "lo=192.0.2.100 fd00::1,fd00::1",
+        "lo=127.0.0.1 lo=192.0.2.100 fe80::1,192.0.2.100",
         "127.0.0.1,127.0.0.1"
     })
     void theFirstAddressThatOthersCanReachIsChosen(String interfaces, String expected) throws UnknownHostException {
         List<OwnAddress.Candidate> all = new ArrayList<>();
         for (String ip : interfaces.split(" ", -1)) {
-            all.add(0, new OwnAddress.Candidate(all.size(), "eth", InetAddress.getByName(ip)));
+            InetAddress address = InetAddress.getByName(ip.replace("lo=", ""));
+            all.add(0, new OwnAddress.Candidate(all.size(), "if", "if", ip.startsWith("lo="), address));
         }
 
         assertThat(OwnAddress.choose(all).address()).isEqualTo(InetAddress.getByName(expected));
