@@ -52,6 +52,7 @@ export default {
   ADDRESS_UNREACHABLE: '它不接受连接',
   REACHABLE_AT_CLIENT: '它不接受连接，但其客户端的连接来源 {0} 接受连接',
   ADDRESS_DIFFERS: '其客户端从 {0} 连接；如果调用方无法访问 {1}，前者很可能是正确的地址',
+  ADDRESS_WILDCARD: '{0} 是通配地址，调用方无法访问；请注册其主机的地址',
   ADDRESS_SHARED: '{0} 个实例经由 {1} 注册，该地址很可能是代理或 NAT；只要调用方能访问这些实例，就无需更正',
   BUG_EARLIER_INSTANCE: '重连后可能注册较早的实例，而不是最新的实例',
   BUG_NO_RETRY: '重连后注册失败时不会重试',

@@ -57,6 +57,7 @@ public enum DiagnosisText implements Template {
     ADDRESS_UNREACHABLE("it accepts no connection"),
     REACHABLE_AT_CLIENT("it accepts no connection, but {0} does, from where its client connects"),
     ADDRESS_DIFFERS("its client connects from {0}; if callers cannot reach {1}, that is the likely address"),
+    ADDRESS_WILDCARD("{0} is a wildcard address, which consumers cannot reach; register the address of its host"),
     ADDRESS_SHARED(
             "{0} instances are registered through {1}, probably a proxy or NAT; they need no correction if consumers can reach them"),
     BUG_EARLIER_INSTANCE("after a reconnect it may register an earlier instance instead of the last one"),

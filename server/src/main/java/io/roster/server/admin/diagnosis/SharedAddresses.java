@@ -20,9 +20,13 @@ import java.util.stream.Stream;
 final class SharedAddresses {
     private SharedAddresses() {}
 
-    /** The problems with one entry for each shared address, the unreachable instances first. */
+    /**
+     * The problems with one entry for each shared address, the unreachable instances first. Each member reports a
+     * persistent instance, which is listed once.
+     */
     static List<AddressProblem> merge(Stream<AddressProblem> problems) {
         return problems
+                .distinct()
                 .collect(Collectors.groupingBy(
                         AddressProblem::getConnectedFrom, LinkedHashMap::new, Collectors.toList()))
                 .values()
@@ -46,7 +50,9 @@ final class SharedAddresses {
         withText(shared, DiagnosisText.ADDRESS_SHARED.of(different.size(), shared.getConnectedFrom()));
         Stream<AddressProblem.Builder> unreachable = problems.stream()
                 .filter(AddressProblem::getUnreachable)
-                .map(each -> withText(each.toBuilder(), DiagnosisText.ADDRESS_UNREACHABLE.of()));
+                .map(each -> Host.isWildcard(each.getInstance().getIp())
+                        ? each.toBuilder()
+                        : withText(each.toBuilder(), DiagnosisText.ADDRESS_UNREACHABLE.of()));
         return Stream.concat(unreachable, Stream.of(shared))
                 .map(each -> each.clearLikelyIp().build());
     }

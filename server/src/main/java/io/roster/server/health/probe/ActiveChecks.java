@@ -50,7 +50,7 @@ public final class ActiveChecks {
         this.clients = clients;
         this.settings = settings;
         this.enabled = enabled;
-        this.doctor = new AddressDoctor(registry.limits().checked());
+        this.doctor = new AddressDoctor(registry);
     }
 
     /**

@@ -9,9 +9,11 @@ import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.IpNetwork;
 import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.ScannedService;
 import io.roster.server.outcome.Futures;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -31,7 +33,7 @@ import org.slf4j.event.Level;
 
 /**
  * Finds registered addresses that are probably wrong, from the results of {@link FirstConnections}: those that accept no connection,
- * and those that differ from the address of their client. Thread: any.
+ * and those that differ from the address of their client. A wildcard address needs no such result. Thread: any.
  */
 public final class AddressDoctor {
 
@@ -46,6 +48,12 @@ public final class AddressDoctor {
     /** While a table is full, ended clients are removed from it for one of so many new ones. */
     private static final int REFUSALS_PER_CLEANING = 100;
 
+    private static final Comparator<AddressProblem> ORDER = Comparator.comparing(
+                    (AddressProblem each) -> !each.isUnreachable())
+            .thenComparing(AddressProblem::service)
+            .thenComparing(AddressProblem::instance);
+
+    private final Registry registry;
     private final CheckedNetworks networks;
 
     /** For each client its unreachable addresses, and whether their ports answer at the address of the client. */
@@ -57,8 +65,9 @@ public final class AddressDoctor {
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile @Nullable CheckContext context;
 
-    AddressDoctor(CheckedNetworks networks) {
-        this.networks = networks;
+    AddressDoctor(Registry registry) {
+        this.registry = registry;
+        this.networks = registry.limits().checked();
     }
 
     void start(CheckContext shared) {
@@ -128,7 +137,7 @@ public final class AddressDoctor {
         return table.size() < MAX_CLIENTS;
     }
 
-    /** Connects to the unreachable addresses again; then returns {@link #problems}. */
+    /** Connects to the unreachable addresses again; then returns all wildcard addresses and the {@link #problems}. */
     public CompletableFuture<List<AddressProblem>> checkAgain() {
         List<CompletableFuture<Boolean>> all = new ArrayList<>();
         unreachable.keySet().removeIf(client -> client.registrationCount() == 0);
@@ -141,7 +150,19 @@ public final class AddressDoctor {
                     .thenCompose(done -> onResults(client, unanswered, false))
                     .thenApply(done -> true));
         });
-        return Futures.all(all).thenApply(done -> problems());
+        CompletableFuture<List<AddressProblem>> wildcards = ScannedService.scan(
+                registry,
+                (service, found) -> service.claims().stream()
+                        .filter(claim -> !claim.isRemote())
+                        .map(AddressDoctor::wildcard)
+                        .filter(Objects::nonNull)
+                        .forEach(found));
+        return Futures.all(all)
+                .thenCombine(
+                        wildcards,
+                        (done, found) -> Stream.concat(found.stream().sorted(ORDER), problems().stream())
+                                .distinct()
+                                .toList());
     }
 
     /** The known problems, the unreachable addresses first. */
@@ -149,9 +170,7 @@ public final class AddressDoctor {
         return Stream.concat(unreachable.keySet().stream(), different.keySet().stream())
                 .distinct()
                 .flatMap(client -> of(client).stream())
-                .sorted(Comparator.comparing((AddressProblem each) -> !each.isUnreachable())
-                        .thenComparing(AddressProblem::service)
-                        .thenComparing(AddressProblem::instance))
+                .sorted(ORDER)
                 .toList();
     }
 
@@ -164,7 +183,7 @@ public final class AddressDoctor {
                         .toList();
     }
 
-    /** The problem of a registration of this server, or null. */
+    /** The problem of a registration, or null. Of another server's, only a wildcard address is known. */
     public @Nullable AddressProblem of(Registration claim) {
         AddressProblem problem = find(claim);
         if (problem == null || !isShared(problem)) {
@@ -179,15 +198,30 @@ public final class AddressDoctor {
     private boolean isShared(AddressProblem problem) {
         return different.entrySet().stream()
                 .anyMatch(other -> other.getValue().connectedFrom().equals(problem.connectedFrom())
-                        && !other.getValue()
-                                .instance()
-                                .ip()
-                                .equals(problem.instance().ip())
+                        && !Host.same(
+                                other.getValue().instance().ip(),
+                                problem.instance().ip())
                         && other.getKey().registrationCount() > 0
                         && !unreachable.containsKey(other.getKey()));
     }
 
+    /** Address rules correct only the ephemeral instances of this server's own clients. */
+    private static @Nullable AddressProblem wildcard(Registration claim) {
+        InstanceKey key = claim.instance().key();
+        if (key.port() == 0 || !Host.isWildcard(key.ip())) {
+            return null;
+        }
+        String host = claim.isOwn() && !Copies.isCopy(claim.instance())
+                ? claim.client().info().host()
+                : "";
+        return new AddressProblem(claim.service(), key, true, host, host);
+    }
+
     private @Nullable AddressProblem find(Registration claim) {
+        AddressProblem wildcard = wildcard(claim);
+        if (wildcard != null) {
+            return wildcard;
+        }
         InstanceKey key = claim.instance().key();
         // Consumers of Dubbo register the port 0.
         if (!claim.isOwn() || key.port() == 0 || Copies.isCopy(claim.instance())) {
@@ -207,8 +241,8 @@ public final class AddressDoctor {
 
     /** Whether a client connects from another IP address. A program on the server's own machine often connects over loopback. */
     private static boolean isOther(String ip, String host) {
-        InetAddress registered = ip.equals(host) ? null : IpNetwork.literal(ip);
-        InetAddress connected = registered == null ? null : IpNetwork.literal(host);
+        InetAddress registered = ip.equals(host) ? null : Host.address(ip);
+        InetAddress connected = registered == null ? null : Host.address(host);
         return registered != null
                 && connected != null
                 && !registered.equals(connected)

@@ -5,14 +5,16 @@ package io.roster.server.health.probe;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.text.DiagnosisText;
+import io.roster.server.text.Host;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 
 /**
  * A registered address that is probably wrong.
  *
- * @param isUnreachable whether it has accepted no connection; otherwise it only differs from {@code connectedFrom}
- * @param connectedFrom the IP address from which its client connects
+ * @param isUnreachable whether it is a wildcard or has accepted no connection; otherwise it only differs from {@code
+ *     connectedFrom}
+ * @param connectedFrom the IP address from which its client connects; empty if it has no client here
  * @param likely the address that is probably the right one, or empty
  */
 public record AddressProblem(
@@ -25,7 +27,9 @@ public record AddressProblem(
 
     /** The {@link #text} for translation. */
     public Sentence sentence() {
-        if (!isUnreachable) {
+        if (Host.isWildcard(instance.ip())) {
+            return DiagnosisText.ADDRESS_WILDCARD.of(instance.ip());
+        } else if (!isUnreachable) {
             return DiagnosisText.ADDRESS_DIFFERS.of(connectedFrom, instance.ip());
         }
         return likely.isEmpty()
