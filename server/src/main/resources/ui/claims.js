@@ -12,14 +12,22 @@ import { t } from './text.js';
  * @typedef {InstanceKey & Values & { healthy?: boolean, ephemeral?: boolean }} Instance
  * @typedef {Values & { drains?: string[] }} Override
  * @typedef {{ instance: Instance, override?: Override, clientId?: string, newest?: boolean, held?: boolean,
- *   heartbeatTimedOut?: boolean, checkFails?: boolean, sinceHeartbeatMs?: string, slowStartPercent?: number }} Claim
+ *   health?: string, heartbeatTimedOut?: boolean, checkFails?: boolean, sinceHeartbeatMs?: string,
+ *   slowStartPercent?: number }} Claim
  * @typedef {ReturnType<typeof rowOf>} Row
  * @typedef {Record<string, string>} Fields
  */
 
+/** Members up to 0.4 send the facts about health, but not the result. @param {Claim} claim */
+function healthOfOlderMember({ instance, heartbeatTimedOut, checkFails }) {
+  if (heartbeatTimedOut) return 'HEALTH_HEARTBEATS_MISSING';
+  if (checkFails) return 'HEALTH_CHECK_FAILS';
+  return instance.healthy === false ? 'HEALTH_REGISTERED_UNHEALTHY' : 'HEALTH_HEALTHY';
+}
+
 /** A registration with the values in force: the override before the registered ones. @param {Claim} claim */
 export function rowOf(claim) {
-  const { instance, override = {} } = claim;
+  const { instance, override = {}, health = healthOfOlderMember(claim) } = claim;
   // Two spellings of one address are two rows.
   const name = `${instance.ip}:${instance.port ?? 0}@${instance.cluster}`;
   return {
@@ -29,7 +37,8 @@ export function rowOf(claim) {
     instanceKey: { ip: instance.ip, port: instance.port, cluster: instance.cluster },
     enabled: override.enabled ?? instance.enabled ?? true,
     weight: override.weight ?? instance.weight ?? 1,
-    healthy: (instance.healthy ?? true) && !claim.heartbeatTimedOut && !claim.checkFails,
+    health,
+    healthy: health === 'HEALTH_HEALTHY',
     metadata: { ...instance.metadata, ...override.metadata },
     isDrained: Boolean(override.drains),
     // Those of hosts, zones and applications. Only undrain ends them.

@@ -27,18 +27,18 @@ const rowsOf = (claims) => claims.map(rowOf)
   .map((row) => ({ ...row, order: sortKey(address(row.instance)) }))
   .sort((a, b) => Number(a.healthy) - Number(b.healthy) || compare(a.order, b.order));
 
-/** @param {Row} row */
-function cause(row) {
-  if (row.heartbeatTimedOut) return t('heartbeats are missing');
-  if (row.checkFails) return t('its health check fails');
-  // Users who may only read do not get the registration.
-  return !row.healthy && row.clientId && t('registered as unhealthy');
-}
+/** @type {Record<string, string>} */
+const causes = {
+  HEALTH_HEARTBEATS_MISSING: t('heartbeats are missing'),
+  HEALTH_CHECK_FAILS: t('its health check fails'),
+  HEALTH_REGISTERED_UNHEALTHY: t('registered as unhealthy'),
+};
 
 /** @param {Row} row */
 function state(row) {
   const notes = [
-    cause(row),
+    // Users who may only read do not get the registration, and so no cause.
+    row.clientId && causes[row.health],
     row.held && t('client lost, eviction suspended'),
     !row.newest && t('hidden by a newer registration'),
     row.slowStartPercent && t('starting: {0} %', row.slowStartPercent),

@@ -5,6 +5,7 @@ package io.roster.server.admin.api;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.InstanceOverride;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.Health;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
@@ -20,9 +21,10 @@ public final class ServiceEncoder {
     /** A registration, with its share in the list of its service. */
     public static Claim claim(ClaimView claim, ServiceSnapshot listed) {
         Instance registered = claim.registration().instance();
-        Instance shown = registered.isPersistent() && claim.isFailing() ? registered.withHealthy(false) : registered;
+
         Claim.Builder message = Claim.newBuilder()
-                .setInstance(NativeEncoder.instance(shown))
+                .setInstance(NativeEncoder.instance(registered))
+                .setRegisteredHealthy(registered.isHealthy())
                 .setClientId(claim.registration().client().id())
                 .setNewest(claim.isNewest())
                 .setHeartbeatTimedOut(claim.isTimedOut())
@@ -42,7 +44,29 @@ public final class ServiceEncoder {
                     claim.override(),
                     claim.drains())));
         }
-        return message.build();
+        return withHealth(message, claim.health());
+    }
+
+    /** A registration from a server of any release. Those up to 0.4 send the facts about health, but not the result. */
+    public static Claim completed(Claim claim) {
+        return claim.getHealth() != Claim.Health.HEALTH_UNSPECIFIED
+                ? claim
+                : withHealth(
+                        claim.toBuilder(),
+                        Health.of(
+                                claim.getInstance().getHealthy(), claim.getHeartbeatTimedOut(), claim.getCheckFails()));
+    }
+
+    private static Claim withHealth(Claim.Builder message, Health health) {
+        message.getInstanceBuilder().setHealthy(health.isHealthy());
+        return message.setHealth(
+                        switch (health) {
+                            case HEALTHY -> Claim.Health.HEALTH_HEALTHY;
+                            case HEARTBEATS_MISSING -> Claim.Health.HEALTH_HEARTBEATS_MISSING;
+                            case CHECK_FAILS -> Claim.Health.HEALTH_CHECK_FAILS;
+                            case REGISTERED_UNHEALTHY -> Claim.Health.HEALTH_REGISTERED_UNHEALTHY;
+                        })
+                .build();
     }
 
     /** An override with the effect of the drains. */

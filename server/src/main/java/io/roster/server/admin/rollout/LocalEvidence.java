@@ -105,7 +105,7 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
                             .setClientUser(claim.client().principal())
                             .setApplication(
                                     ClientInfo.isAppName(client.app()) ? client.app() : Text.shown(claim.application()))
-                            .setHealthy(claim.instance().isHealthy() && !claim.isTimedOut() && !claim.isFailing())
+                            .setHealthy(claim.health().isHealthy())
                             .setDrained(service.isDrained(claim))
                             .build());
                 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.GetServiceRequest;
 import io.roster.proto.v1.Instance;
@@ -9,6 +10,7 @@ import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
 import io.roster.proto.v1.ListInstancesRequest;
+import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -25,9 +27,13 @@ final class InstancesCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) {
-        ListClaimsResponse claims = server.operator()
+        ListClaimsResponse sent = server.operator()
                 .listClaims(
                         ListClaimsRequest.newBuilder().setService(service.ref()).build());
+        ListClaimsResponse claims = sent.toBuilder()
+                .clearClaims()
+                .addAllClaims(Lists.transform(sent.getClaimsList(), ServiceEncoder::completed))
+                .build();
         if (claims.getClaimsCount() == 0) {
             service.requireIn(server);
             if (!isJson() && printInherited(server, out)) {
@@ -46,7 +52,7 @@ final class InstancesCommand extends ServerCommand {
                     Text.address(instance.getIp(), instance.getPort())
                             + (claim.getNewest() ? "" : " (hidden by a newer registration)"),
                     instance.getCluster(),
-                    instance.getHealthy() && !claim.getHeartbeatTimedOut() ? "yes" : "no",
+                    health(claim),
                     (override.hasEnabled() ? override.getEnabled() : instance.getEnabled()) ? "yes" : "no",
                     (override.hasWeight() ? override.getWeight() : instance.getWeight())
                             + (claim.getSlowStartPercent() == 0
@@ -56,6 +62,16 @@ final class InstancesCommand extends ServerCommand {
                     metadata(claim));
         }
         table.print(out);
+    }
+
+    private static String health(Claim claim) {
+        return switch (claim.getHealth()) {
+            case HEALTH_HEALTHY -> "yes";
+            case HEALTH_HEARTBEATS_MISSING -> "no (heartbeats are missing)";
+            case HEALTH_CHECK_FAILS -> "no (its health check fails)";
+            case HEALTH_REGISTERED_UNHEALTHY -> "no (registered as unhealthy)";
+            case HEALTH_UNSPECIFIED, UNRECOGNIZED -> claim.getInstance().getHealthy() ? "yes" : "no";
+        };
     }
 
     private boolean printInherited(Connection server, PrintWriter out) {

@@ -42,7 +42,11 @@ public record InstanceFacts(
 
     /** The instance with its health, its override and its drains; it may be disabled. */
     public Instance effective() {
-        return effective(instance, isTimedOut || isFailing, override, drains);
+        return effective(
+                instance,
+                !Health.of(instance.isHealthy(), isTimedOut, isFailing).isHealthy(),
+                override,
+                drains);
     }
 
     /** The same for callers that must not allocate the facts. */

@@ -3,6 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.Health;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceOverride;
@@ -31,8 +32,12 @@ public record ClaimView(
         @Nullable InstanceOverride override,
         List<Drain> drains) {
 
+    public Health health() {
+        return Health.of(registration.instance().isHealthy(), isTimedOut, isFailing);
+    }
+
     /** The instance with the effect of missing heartbeats, of its health check, its override and its drains. */
     public Instance effective() {
-        return InstanceFacts.effective(registration.instance(), isTimedOut || isFailing, override, drains);
+        return InstanceFacts.effective(registration.instance(), !health().isHealthy(), override, drains);
     }
 }

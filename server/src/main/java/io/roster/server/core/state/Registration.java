@@ -14,6 +14,7 @@ import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.Health;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
@@ -305,6 +306,10 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether this server sends it to the other servers. They receive persistent instances through the durable log. */
     public boolean isOwn() {
         return !isRemote() && !instance().isPersistent();
+    }
+
+    public Health health() {
+        return Health.of(instance.isHealthy(), timedOut, failing);
     }
 
     /** Whether heartbeats are missing for so long that it counts as unhealthy. */

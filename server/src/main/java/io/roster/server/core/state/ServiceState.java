@@ -416,7 +416,7 @@ public final class ServiceState {
             return null;
         }
         Instance effective = InstanceFacts.effective(
-                head.instance(), head.isTimedOut() || head.isFailing(), controls.overrideOf(head), drainsOf(head));
+                head.instance(), !head.health().isHealthy(), controls.overrideOf(head), drainsOf(head));
         return effective.isEnabled() ? effective.starting(head.startingPercent) : null;
     }
 

@@ -34,6 +34,7 @@ import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
 import io.roster.proto.xds.Listener;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Copies;
 import io.roster.server.core.model.Instance;
@@ -251,7 +252,7 @@ public final class RosterSource implements Source, ClientSource {
                 new InstanceKey(sent.getIp(), sent.getPort(), sent.getCluster()),
                 sent.getWeight(),
                 sent.getEnabled(),
-                sent.getHealthy() && !claim.getHeartbeatTimedOut() && !claim.getCheckFails(),
+                ServiceEncoder.completed(claim).getInstance().getHealthy(),
                 sent.getMetadataMap());
         return new InstanceOverride(
                         override.hasEnabled() ? (Boolean) override.getEnabled() : null,
