@@ -5,7 +5,7 @@
 export default {
   AT_LINE: '第 {0} 行第 {1} 列：{2}',
   NOT_VALID_AS: '内容不是正确的 {0}：{1}',
-  TOO_LONG_TO_CHECK: '超过 {0} 个字符的内容不做检查',
+  TOO_COSTLY_TO_CHECK: '未检查语法，因为{0}',
   FORCE: '强制发布',
   VALID_OR_FORCE: '正确的 {0}，或强制发布',
   UNKNOWN_TYPE: '未知类型 {0}{1}',

@@ -8,7 +8,7 @@ import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
-import java.nio.charset.StandardCharsets;
+import io.roster.server.work.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -115,15 +115,25 @@ public final class ConfigCheck {
             return new Result(attributes(), "", Sentence.EMPTY, warnings);
         }
         String type = syntax();
-        String text = new String(content, StandardCharsets.UTF_8);
-        Sentence limit = ConfigSyntax.exceededLimit(type, text.length());
-        Sentence problem = limit != null ? limit : ConfigSyntax.problem(type, text, warnings::add);
-        if (problem != null && !rejectsSyntaxErrors()) {
-            warnings.add(limit != null ? limit : ConfigText.NOT_VALID_AS.of(type, problem));
-            problem = null;
+        return Work.runOr(
+                () -> {
+                    Sentence problem = ConfigSyntax.problem(type, content, warnings::add);
+                    return problem == null
+                            ? new Result(attributes(), type, Sentence.EMPTY, warnings)
+                            : failed(type, problem, ConfigText.NOT_VALID_AS.of(type, problem), warnings);
+                },
+                cause -> {
+                    Sentence problem = ConfigText.TOO_COSTLY_TO_CHECK.of(cause);
+                    return failed("", problem, problem, warnings);
+                });
+    }
+
+    private Result failed(String checkedAs, Sentence problem, Sentence asWarning, List<Sentence> warnings) {
+        if (rejectsSyntaxErrors()) {
+            return new Result(attributes(), checkedAs, problem, warnings);
         }
-        return new Result(
-                attributes(), limit == null ? type : "", Objects.requireNonNullElse(problem, Sentence.EMPTY), warnings);
+        warnings.add(asWarning);
+        return new Result(attributes(), checkedAs, Sentence.EMPTY, warnings);
     }
 
     /** Accepts the content without parsing it, as for force. */

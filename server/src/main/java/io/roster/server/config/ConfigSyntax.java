@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -9,37 +12,38 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
-import com.google.common.collect.Iterators;
+import com.google.common.primitives.Bytes;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
+import io.roster.server.work.Work;
+import io.roster.server.work.WorkReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.CollectionEndEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.ParserException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Checks whether a content is written as its type says: JSON, YAML, TOML, XML or properties. Other types have no syntax. Stateless;
- * thread: any that may work for long, because a content can have 10 MiB.
+ * Checks whether a content is written as its type says: JSON, YAML, TOML, XML or properties. Other types have no syntax. Each
+ * check is a {@link Work}. Stateless; thread: any that may work for long.
  */
 public final class ConfigSyntax {
 
@@ -51,19 +55,14 @@ public final class ConfigSyntax {
 
     private static final Set<String> TYPES = Set.of("json", "yaml", "toml", "xml", "properties");
 
-    /** The parsers of these types can need 40 times the memory of the content. */
-    private static final Set<String> WITH_TREES = Set.of("toml", "xml");
-
-    private static final long LONGEST_TREE = Runtime.getRuntime().maxMemory() / 100;
-
-    /** Levels of lists and maps in YAML; the parsers of JSON and TOML have the same limit. */
-    private static final int MAX_DEPTH = 1_000;
-
     /** Keys of JSON after so many are not compared with each other: each needs some 100 bytes for that. */
     private static final long MAX_COMPARED_KEYS = Runtime.getRuntime().maxMemory() >> 10;
 
-    /** The YAML parser copies an unfinished word whenever it reads on. With a small buffer, a long word would take minutes. */
-    private static final int MAX_YAML_READS = 16;
+    /** JSON is read in steps of so many tokens. */
+    private static final int STEP_TOKENS = 1_000;
+
+    private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
+    private static final byte[] ENTITY = "<!ENTITY".getBytes(UTF_8);
 
     private ConfigSyntax() {}
 
@@ -72,33 +71,30 @@ public final class ConfigSyntax {
         return TYPES.contains(type);
     }
 
-    /** Why a content of this length must not be parsed, or null. */
-    static @Nullable Sentence exceededLimit(String type, long length) {
-        return WITH_TREES.contains(type) && length > LONGEST_TREE
-                ? ConfigText.TOO_LONG_TO_CHECK.of(LONGEST_TREE)
-                : null;
-    }
-
     /**
      * The first mistake, such as {@code line 3, column 7: ...}; null if there is none.
      *
      * @param warnings takes what is valid, but not readable for every application
      */
-    static @Nullable Sentence problem(String type, String text, Consumer<Sentence> warnings) {
-        boolean hasMark = text.startsWith("\uFEFF");
-        String content = hasMark ? text.substring(1) : text;
+    static @Nullable Sentence problem(String type, byte[] content, Consumer<Sentence> warnings) {
+        int mark = BYTE_ORDER_MARK.length;
+        int start = content.length >= mark && Arrays.equals(content, 0, mark, BYTE_ORDER_MARK, 0, mark) ? mark : 0;
         // YAML's specification requires parsers to read the mark.
-        if (hasMark && !type.equals("yaml")) {
+        if (start > 0 && !type.equals("yaml")) {
             warnings.accept(ConfigText.BYTE_ORDER_MARK.of());
         }
-        return switch (type) {
-            case "json" -> json(content);
-            case "yaml" -> yaml(content, warnings);
-            case "toml" -> toml(content);
-            case "xml" -> xml(content);
-            case "properties" -> properties(content);
-            default -> null;
-        };
+        int length = content.length - start;
+        Reader text = new InputStreamReader(new ByteArrayInputStream(content, start, length), UTF_8);
+        return Work.run(() -> Optional.ofNullable(
+                        switch (type) {
+                            case "json" -> json(new WorkReader(text));
+                            case "yaml" -> yaml(new YamlEvents(text, length), warnings);
+                            case "toml" -> toml(new WorkReader(text));
+                            case "xml" -> xml(new WorkReader(text), content);
+                            case "properties" -> properties(content, start);
+                            default -> null;
+                        }))
+                .orElse(null);
     }
 
     private static Sentence at(int line, int column, @Nullable CharSequence problem) {
@@ -123,15 +119,16 @@ public final class ConfigSyntax {
                 : at(location.getLineNr(), location.getColumnNr(), mistake.getOriginalMessage());
     }
 
-    private static @Nullable Sentence json(String content) {
-        try (JsonParser parser = JSON.createParser(content)) {
+    private static @Nullable Sentence json(Reader text) {
+        try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() == null) {
                 return at(1, 1, "there is no value");
             }
-            long keys = 0;
+            AtomicLong keys = new AtomicLong();
             while (!parser.getParsingContext().inRoot()) {
-                if (parser.nextToken() == JsonToken.FIELD_NAME && ++keys > MAX_COMPARED_KEYS) {
-                    parser.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+                Optional<Sentence> mistake = Work.run(() -> readSome(parser, keys));
+                if (mistake.isPresent()) {
+                    return mistake.get();
                 }
             }
             if (parser.nextToken() != null) {
@@ -146,33 +143,41 @@ public final class ConfigSyntax {
         }
     }
 
-    private static @Nullable Sentence yaml(String content, Consumer<Sentence> warnings) {
+    /** Reads on within the outermost value, and counts the keys. Returns the first mistake. */
+    private static Optional<Sentence> readSome(JsonParser parser, AtomicLong keys) {
         try {
-            yamlEvents(content).forEachRemaining(new YamlStructure(warnings)::check);
+            for (int i = 0; i < STEP_TOKENS && !parser.getParsingContext().inRoot(); i++) {
+                if (parser.nextToken() == JsonToken.FIELD_NAME && keys.incrementAndGet() > MAX_COMPARED_KEYS) {
+                    parser.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+                }
+            }
+            return Optional.empty();
+        } catch (JsonProcessingException mistake) {
+            return Optional.of(at(mistake));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private static @Nullable Sentence yaml(YamlEvents events, Consumer<Sentence> warnings) {
+        YamlStructure structure = new YamlStructure(warnings);
+        Supplier<Boolean> step = () -> checkNext(events, structure);
+        try {
+            while (Work.run(step)) {
+                Work.check();
+            }
             return null;
         } catch (YamlEngineException mistake) {
             return problem(mistake);
         }
     }
 
-    /**
-     * The parts of a YAML text, which is read while they are visited.
-     *
-     * @return throws a {@link YamlEngineException} at the first mistake
-     */
-    public static Iterator<Event> yamlEvents(String content) {
-        LoadSettings settings = LoadSettings.builder()
-                .setCodePointLimit(ConfigRules.MAX_CONTENT_BYTES)
-                .setBufferSize(Math.max(1_024, content.length() / MAX_YAML_READS))
-                .build();
-        AtomicInteger depth = new AtomicInteger();
-        return Iterators.transform(new Parse(settings).parseString(content).iterator(), event -> {
-            int step = event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
-            if (depth.addAndGet(step) > MAX_DEPTH) {
-                throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());
-            }
-            return event;
-        });
+    private static boolean checkNext(YamlEvents events, YamlStructure structure) {
+        if (!events.hasNext()) {
+            return false;
+        }
+        structure.check(events.next());
+        return true;
     }
 
     /** Describes a mistake in YAML. */
@@ -192,24 +197,26 @@ public final class ConfigSyntax {
                 .orElseGet(() -> at(1, 1, problem));
     }
 
-    private static @Nullable Sentence toml(String content) {
+    private static @Nullable Sentence toml(Reader text) {
         try {
-            new TomlMapper().readTree(content);
+            new TomlMapper().readTree(text);
             return null;
         } catch (JsonProcessingException mistake) {
             return at(mistake);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
         }
     }
 
     /** An entity could make programs read other files, so it counts as a mistake. No document type is loaded. */
-    private static @Nullable Sentence xml(String content) {
+    private static @Nullable Sentence xml(Reader text, byte[] content) {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         try {
-            XMLStreamReader reader = factory.createXMLStreamReader(new StringReader(content));
+            XMLStreamReader reader = factory.createXMLStreamReader(text);
             while (reader.hasNext()) {
-                if (reader.next() == XMLStreamConstants.DTD && content.contains("<!ENTITY")) {
+                if (reader.next() == XMLStreamConstants.DTD && Bytes.indexOf(content, ENTITY) >= 0) {
                     return at(
                             reader.getLocation().getLineNumber(),
                             reader.getLocation().getColumnNumber(),
@@ -230,9 +237,12 @@ public final class ConfigSyntax {
     }
 
     /** Any text is valid, except for escapes such as {@code \\u12}. */
-    private static @Nullable Sentence properties(String content) {
+    private static @Nullable Sentence properties(byte[] content, int start) {
+        // One byte for each character, since escapes are ASCII. The longest line is copied twice.
+        Work.checkRoomFor(3L * content.length);
+        String undecoded = new String(content, start, content.length - start, ISO_8859_1);
         int number = 0;
-        for (String line : (Iterable<String>) content.lines()::iterator) {
+        for (String line : (Iterable<String>) undecoded.lines()::iterator) {
             number++;
             String text = line.stripLeading();
             if (!text.startsWith("#") && !text.startsWith("!") && !hasValidEscapes(text)) {

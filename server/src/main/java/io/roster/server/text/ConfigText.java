@@ -6,7 +6,7 @@ package io.roster.server.text;
 public enum ConfigText implements Template {
     AT_LINE("line {0}, column {1}: {2}"),
     NOT_VALID_AS("the content is not valid {0}: {1}"),
-    TOO_LONG_TO_CHECK("more than {0} characters are not checked"),
+    TOO_COSTLY_TO_CHECK("the syntax was not checked, because {0}"),
     FORCE("force to publish it nevertheless"),
     VALID_OR_FORCE("valid {0}, or force to publish it nevertheless"),
     UNKNOWN_TYPE("unknown type {0}{1}"),

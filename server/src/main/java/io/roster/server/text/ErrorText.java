@@ -26,6 +26,9 @@ public enum ErrorText implements Template {
     GRAY_NAME("a name for the gray version"),
     GRAY_RULE("addresses, tag, label or percent"),
     LIMIT_REACHED("{0}: {1} reached ({2})"),
+    TOO_COSTLY("the request was stopped, because {0}"),
+    NEEDS_MORE_MEMORY("it needs more than {0} MiB of memory; make it smaller, or give the server a larger heap"),
+    NEEDS_MORE_TIME("it needs more than {0} s of processor time; make it smaller"),
     TRY_LATER("try again later"),
     TRY_LATER_OR_UNCHECKED("try again later, or do without the check"),
     TRY_IN_SECONDS("{0}; try again in {1} s"),
@@ -38,6 +41,9 @@ public enum ErrorText implements Template {
     NO_REVISION("it does not exist"),
     CONFIG_DELETED("configuration {0} does not exist (expected: revision {1})"),
     NO_SUCH_CONTENT("configuration {0} has no content with revision {1}"),
+    TOO_LARGE_DECRYPTED(
+            "configuration {0} would have more than {1} bytes after decryption, because a string with a sealed"
+                    + " value is delivered with escapes; put the sealed value into a string of its own"),
     NOT_DECRYPTABLE("configuration {0} cannot be decrypted: {1}"),
     COUNT_QUOTA("{0} has {1} configurations (expected: at most {2}, its quota)"),
     SIZE_QUOTA("the content of {0} has {1} bytes (expected: at most {2}, the quota of {3})"),

@@ -2,8 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.work.WorkBudget;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +19,8 @@ class ConfigSyntaxTest {
 
     /** In the contents, | stands for the end of a line. */
     private static String problem(String type, String content) {
-        return String.valueOf(ConfigSyntax.problem(type, content.replace('|', '\n'), warning -> {}));
+        return String.valueOf(
+                ConfigSyntax.problem(type, content.replace('|', '\n').getBytes(UTF_8), warning -> {}));
     }
 
     @ParameterizedTest
@@ -69,11 +76,43 @@ class ConfigSyntaxTest {
         assertThat(problem("json", " ")).contains("there is no value");
     }
 
+    /** These are far shorter than the budget, but each dot or element costs a node. */
     @ParameterizedTest
-    @ValueSource(strings = {"toml", "xml"})
-    void aContentThatCouldNeedTooMuchMemoryIsNotChecked(String type) {
-        assertThat(ConfigSyntax.exceededLimit(type, Long.MAX_VALUE)).endsWith("characters are not checked");
-        assertThat(ConfigSyntax.exceededLimit(type, 1_000)).isNull();
-        assertThat(ConfigSyntax.exceededLimit("yaml", Long.MAX_VALUE)).isNull();
+    @CsvSource({"toml, [k%d§], .a", "toml, k%d§=1, .a", "xml, <k%d>§, <a>"})
+    void aContentThatNeedsTooMuchMemoryIsNotChecked(String type, String line, String node) {
+        ConfigCheck.Result result = checkInOneMebibyte(type, lines(100, line.replace("§", node.repeat(900))));
+
+        assertThat(result.checkedAs()).isEmpty();
+        assertThat(result.problem().text()).startsWith("the syntax was not checked, because it needs more than 1 MiB");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"yaml; ; - {a: %d, b: 2, c: 3}; ", "json; [; {\"a\": %d, \"b\": 2, \"c\": 3},; 0]"})
+    void whatAStreamingParserHasReadDoesNotCount(
+            String type, @Nullable String start, String line, @Nullable String end) {
+        ConfigCheck.Result result =
+                checkInOneMebibyte(type, Objects.toString(start, "") + lines(20_000, line) + Objects.toString(end, ""));
+
+        assertThat(result.problem().text()).isEmpty();
+        assertThat(result.checkedAs()).isEqualTo(type);
+    }
+
+    private static String lines(int count, String format) {
+        return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining("\n"));
+    }
+
+    private static ConfigCheck.Result checkInOneMebibyte(String type, String content) {
+        // Loading a parser's classes allocates, too.
+        var unused = problem(type, content.substring(0, 100));
+        ConfigCheck check = new ConfigCheck(
+                "a." + type,
+                content.getBytes(UTF_8),
+                ConfigAttributes.Patch.NONE,
+                null,
+                ConfigCheck.Source.AUTHOR,
+                true);
+        return new WorkBudget(1 << 20, 60_000).run(check::run);
     }
 }

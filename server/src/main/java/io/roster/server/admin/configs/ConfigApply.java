@@ -16,6 +16,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.ErrorText;
+import io.roster.server.work.Work;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,7 +61,8 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         if (request.getPrune()) {
             orphans.forEach(entry -> configs.authorize(caller, role, entry.key(), ACTION));
         }
-        files.forEach(plan::addFile);
+        // One budget for all files, and a step for each.
+        Work.execute(() -> files.forEach((key, content) -> Work.execute(() -> plan.addFile(key, content))));
         orphans.forEach(plan::addOrphan);
         response.addAllConfigs(plan.effects()).setRejected(plan.hasConflict());
         List<ConfigCommand> commands = plan.commands();

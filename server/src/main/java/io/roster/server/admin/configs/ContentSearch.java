@@ -9,14 +9,24 @@ import com.google.common.base.Ascii;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Substring;
+import io.roster.server.work.Work;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One search in stored contents that its caller may read. It never decrypts. Thread: one that may wait for the disk. */
+/**
+ * One search in stored contents that its caller may read. It takes linear time, and never decrypts. Each content is a
+ * step of the thread's {@link Work}. Thread: one that may wait for the disk.
+ */
 public final class ContentSearch {
 
     /** The contents that one search may look through. */
     private static final long MAX_READ_BYTES = 256 << 20;
+
+    /** Of all parts. No URL can be that long. */
+    private static final int MAX_CHARS = 64 << 10;
 
     /** How much of a line is shown on each side of a match. */
     private static final int CONTEXT_BYTES = 80;
@@ -24,17 +34,23 @@ public final class ContentSearch {
     private final ConfigOperations configs;
 
     /** See {@link #undecoded}. */
-    private final List<String> parts;
+    private final List<Substring> parts;
 
     private long readBytes;
 
     /** A line, counted from 1, or its part around a match. */
     public record Line(int number, String text) {}
 
-    /** @param parts the strings that a content must have, in this order */
+    /** @param parts the strings that a content must have, in this order; in lower case for {@link #firstLine} */
     public ContentSearch(ConfigOperations configs, List<String> parts) {
+        int chars = parts.stream().mapToInt(String::length).sum();
+        if (chars > MAX_CHARS) {
+            throw RegistryException.invalid("text", ErrorText.CHARACTERS.of(chars), "at most " + MAX_CHARS);
+        }
         this.configs = configs;
-        this.parts = parts.stream().map(part -> undecoded(part.getBytes(UTF_8))).toList();
+        this.parts = parts.stream()
+                .map(part -> new Substring(undecoded(part.getBytes(UTF_8))))
+                .toList();
     }
 
     /** Whether every content matches. */
@@ -44,14 +60,20 @@ public final class ContentSearch {
 
     /** Whether a content has the parts exactly, as Nacos compares them. */
     public boolean matches(ConfigVersion version) {
-        return isEmpty() || indexOf(parts, undecoded(read(version))) >= 0;
+        return isEmpty() || Work.runOnStored(() -> indexIn(undecoded(readChecked(version))) >= 0);
     }
 
     /** The line of the first match, or null. Ignores ASCII case, and ciphertext, which matches short words by chance. */
     public @Nullable Line firstLine(ConfigVersion version) {
-        String content = SealedValues.abbreviate(undecoded(read(version)));
-        int found = indexOf(parts.stream().map(Ascii::toLowerCase).toList(), Ascii.toLowerCase(content));
-        return found < 0 ? null : line(content, found, found + parts.get(0).length());
+        return Work.runOnStored(() -> {
+                    String content = SealedValues.abbreviate(undecoded(readChecked(version)));
+                    int found = indexIn(lowerCase(content));
+                    return found < 0
+                            ? Optional.<Line>empty()
+                            : Optional.of(
+                                    line(content, found, found + parts.get(0).length()));
+                })
+                .orElse(null);
     }
 
     /** Reads a content. Throws RESOURCE_EXHAUSTED if this search has read too much. */
@@ -68,17 +90,32 @@ public final class ContentSearch {
         return readBytes;
     }
 
+    private byte[] readChecked(ConfigVersion version) {
+        // The content, and its copy as a string.
+        Work.checkRoomFor(2L * version.digest().length());
+        return read(version);
+    }
+
+    private static String lowerCase(String undecoded) {
+        Work.checkRoomFor(2L * undecoded.length());
+        byte[] bytes = undecoded.getBytes(ISO_8859_1);
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) Ascii.toLowerCase((char) (bytes[i] & 0xFF));
+        }
+        return undecoded(bytes);
+    }
+
     /** One character for each byte. Decoding would need up to four times the memory. */
     private static String undecoded(byte[] utf8) {
         return new String(utf8, ISO_8859_1);
     }
 
     /** Where the first part begins, or -1 unless all follow. */
-    private static int indexOf(List<String> wanted, String content) {
+    private int indexIn(String content) {
         int first = -1;
         int from = 0;
-        for (String part : wanted) {
-            int found = content.indexOf(part, from);
+        for (Substring part : parts) {
+            int found = part.indexIn(content, from);
             if (found < 0) {
                 return -1;
             }

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.server.config.ConfigEntry;
@@ -111,8 +109,7 @@ final class DecryptedContents {
             return DeliveredContent.stored(version, stored);
         }
         try {
-            byte[] plain = keys.decrypt(input.stored(), input.type(), new String(stored, UTF_8))
-                    .getBytes(UTF_8);
+            byte[] plain = keys.decrypt(input.stored(), input.type(), stored);
             var content = new DeliveredContent(plain, ContentDigest.of(plain).md5Text(), !Arrays.equals(plain, stored));
             contents.put(input, content);
             return content;

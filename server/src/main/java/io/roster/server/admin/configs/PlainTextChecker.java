@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigRules;
@@ -12,6 +9,8 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Substring;
+import io.roster.server.work.Work;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds in a new content the plain text of values that are or were sealed in a configuration. A client may publish what
- * it read before a change or a deletion. Used once, by one thread that may wait for the disk.
+ * it read before a change or a deletion. Used once, within a {@link Work} that may wait for the disk.
  */
 final class PlainTextChecker {
 
@@ -45,20 +44,21 @@ final class PlainTextChecker {
         this.configs = configs;
         this.entry = entry;
         this.digest = ContentDigest.of(content);
-        this.content = new String(content, UTF_8);
+        this.content = Work.decode(content);
         this.clear = withoutSealedValues(this.content);
     }
 
     boolean revealsSecret() {
         // Publishing the same content again repairs a lost file, so that must not need the file.
-        if (entry.inForce().stream().anyMatch(each -> !digest.equals(each.digest()) && reveals(each, read(each)))) {
+        if (entry.inForce().stream()
+                .anyMatch(each -> !digest.equals(each.digest()) && Work.run(() -> reveals(each, read(each))))) {
             return true;
         }
         long bytes = 0;
         for (ConfigVersion earlier : Iterables.limit(entry.history(), MAX_VERSIONS)) {
             if (!earlier.isRemoval() && !entry.isInForce(earlier.revision())) {
                 bytes += earlier.digest().length();
-                if (bytes <= MAX_BYTES && reveals(earlier, readOrEmpty(earlier))) {
+                if (bytes <= MAX_BYTES && Work.run(() -> reveals(earlier, readOrEmpty(earlier)))) {
                     return true;
                 }
             }
@@ -76,12 +76,14 @@ final class PlainTextChecker {
         List<String> values = SealedValues.find(before, type, name);
         boolean isInForce = entry.isInForce(version.revision());
         for (String value : values) {
+            Work.check();
             try {
-                String plain = configs.delivery().keys().decryptValue(entry.key(), value);
+                String plain = Work.run(() -> configs.delivery().keys().decryptValue(entry.key(), value));
                 boolean hasGone = !kept.contains(value) && (isInForce || kept.size() < values.size());
                 if ((hasGone || plain.length() >= DISTINCTIVE_CHARS)
                         && compared.add(value)
-                        && SealedValues.spellings(plain).stream().anyMatch(each -> isAdded(each, before))) {
+                        && Work.run(
+                                () -> SealedValues.spellings(plain).stream().anyMatch(each -> isAdded(each, before)))) {
                     return true;
                 }
             } catch (RegistryException undecryptable) {
@@ -97,13 +99,15 @@ final class PlainTextChecker {
     /** It counts, because a password may equal the user name, or an operator may have unsealed it since. */
     private boolean isAdded(String plain, String before) {
         ConfigVersion current = entry.current();
-        return clear.contains(plain)
-                && Stream.of(before, current == null ? "" : readOrEmpty(current))
-                        .allMatch(known -> parts(clear, plain) > parts(withoutSealedValues(known), plain));
+        Substring wanted = new Substring(plain);
+        int count = wanted.countIn(clear);
+        return count > 0
+                && Work.run(() -> Stream.of(before, current == null ? "" : readOrEmpty(current))
+                        .allMatch(known -> count > wanted.countIn(withoutSealedValues(known))));
     }
 
     private String read(ConfigVersion version) {
-        return new String(configs.read(version), UTF_8);
+        return Work.decode(configs.read(version));
     }
 
     /** A lost file of the history must not block publishing. */
@@ -117,9 +121,5 @@ final class PlainTextChecker {
 
     private static String withoutSealedValues(String text) {
         return SealedValues.open(text, "text", "", value -> "");
-    }
-
-    private static int parts(String text, String separator) {
-        return Iterables.size(Splitter.on(separator).split(text));
     }
 }

@@ -14,14 +14,16 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.secret.SealedValue;
 import io.roster.server.config.secret.SealedValues;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.text.ErrorText;
+import io.roster.server.work.Work;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps out of the Raft log what would break clients or disclose a secret: values that cannot be decrypted where they
- * are stored, plain text that was read and is published again, and its MD5. Callers are authorized already. Thread: any.
+ * are stored or that make a content too long, plain text that was read and is published again, and its MD5. Callers are authorized already. Thread: any.
  */
 public final class SecretChecks {
 
@@ -72,13 +74,17 @@ public final class SecretChecks {
 
     /** Rejects the promotion of a version that cannot be decrypted any more. Not for an event loop. */
     public void checkReadable(ConfigKey key, ConfigVersion version) {
-        checkReadable(key, version.attributes(), configs.read(version));
+        awaitMembers(checkStored(key, version));
     }
 
-    /** Rejects a content that this server or a responding member cannot decrypt. Not for an event loop. */
+    /** Rejects a new content that this server or a responding member cannot deliver. Not for an event loop. */
     public void checkReadable(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        awaitMembers(Work.run(() -> checkNew(key, attributes, content)));
+    }
+
+    private void awaitMembers(Set<String> keyIds) {
         try {
-            checkMembers(checkDecrypts(key, attributes, content)).join();
+            checkMembers(keyIds).join();
         } catch (CompletionException failure) {
             throw Futures.cause(failure) instanceof RegistryException rejection ? rejection : failure;
         }
@@ -115,7 +121,7 @@ public final class SecretChecks {
         }
         Set<String> keyIds = new TreeSet<>();
         return CompletableFuture.completedFuture(command)
-                .thenApplyAsync(same -> checkNow(caller, same, keyIds), thread)
+                .thenApplyAsync(same -> Work.run(() -> checkNow(caller, same, keyIds)), thread)
                 .thenCompose(checked -> checkMembers(keyIds).thenApply(passed -> checked))
                 .whenComplete((checked, failure) -> freeBytes.release(bytes));
     }
@@ -150,11 +156,11 @@ public final class SecretChecks {
     /** @param keyIds collects the keys that the contents need */
     private ConfigCommand checkNow(Caller caller, ConfigCommand command, Set<String> keyIds) {
         if (command instanceof ConfigCommand.Batch batch) {
-            batch.commands().forEach(each -> checkNow(caller, each, keyIds));
+            batch.commands().forEach(each -> Work.execute(() -> checkNow(caller, each, keyIds)));
         } else if (command instanceof ConfigCommand.Publish publish) {
             return checkPublish(caller, publish, keyIds);
         } else if (command instanceof ConfigCommand.StartRollout start) {
-            keyIds.addAll(checkDecrypts(
+            keyIds.addAll(checkNew(
                     start.key(),
                     configs.all().stableAttributes(start.key()).with(start.attributes()),
                     start.content()));
@@ -163,7 +169,7 @@ public final class SecretChecks {
             ConfigEntry entry = configs.all().find(rollback.key());
             ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
             if (former != null && !former.isRemoval()) {
-                keyIds.addAll(checkDecrypts(rollback.key(), former.attributes(), configs.read(former)));
+                keyIds.addAll(checkStored(rollback.key(), former));
             }
         }
         return command;
@@ -176,7 +182,7 @@ public final class SecretChecks {
                 ? null
                 : Iterables.find(entry.inForce(), each -> each.gray().equals(publish.gray()), null);
         ConfigAttributes before = replaced == null ? ConfigAttributes.NONE : replaced.attributes();
-        keyIds.addAll(checkDecrypts(key, before.with(publish.attributes()), publish.content()));
+        keyIds.addAll(checkNew(key, before.with(publish.attributes()), publish.content()));
         checkStaysSealed(caller, key, publish.content());
         String md5 = publish.condition().md5();
         String stored = replaced == null ? "" : replaced.digest().md5Text();
@@ -199,16 +205,45 @@ public final class SecretChecks {
     }
 
     /** Returns the IDs of the keys that the content needs. */
-    private Set<String> checkDecrypts(ConfigKey key, ConfigAttributes attributes, byte[] content) {
-        Set<String> keyIds = new TreeSet<>();
-        try {
-            if (hasSealedValue(content)) {
-                String text = new String(content, UTF_8);
-                var unused = delivery.keys().decrypt(key, attributes.type(), text);
-                SealedValues.find(text, attributes.type(), key.dataId())
-                        .forEach(value -> keyIds.add(SealedValue.parse(value).keyId()));
+    private Set<String> checkNew(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        SecretKeys.Delivered delivered = measure(key, attributes, content);
+        if (delivered.bytes() > ConfigRules.MAX_CONTENT_BYTES && delivered.bytes() > longestInForce(key)) {
+            throw RegistryException.invalidText(
+                    "", ErrorText.TOO_LARGE_DECRYPTED.of(key, ConfigRules.MAX_CONTENT_BYTES));
+        }
+        return delivered.keyIds();
+    }
+
+    /** Returns the IDs of the keys that the version needs. */
+    private Set<String> checkStored(ConfigKey key, ConfigVersion version) {
+        byte[] content = configs.read(version);
+        return Work.runOnStored(() -> measure(key, version.attributes(), content))
+                .keyIds();
+    }
+
+    /** Release 0.4 did not limit the decrypted form. Such a configuration can be edited and resealed, but not grow. */
+    private long longestInForce(ConfigKey key) {
+        ConfigEntry entry = configs.all().find(key);
+        long longest = 0;
+        for (ConfigVersion version : entry == null ? List.<ConfigVersion>of() : entry.inForce()) {
+            try {
+                byte[] content = configs.read(version);
+                longest = Math.max(
+                        longest,
+                        Work.runOnStored(() -> measure(key, version.attributes(), content))
+                                .bytes());
+            } catch (RegistryException unreadable) {
+                log.debug("revision {} of {} reaches no client: {}", version.revision(), key, unreadable.text());
             }
-            return keyIds;
+        }
+        return longest;
+    }
+
+    private SecretKeys.Delivered measure(ConfigKey key, ConfigAttributes attributes, byte[] content) {
+        try {
+            return hasSealedValue(content)
+                    ? delivery.keys().measure(key, attributes.type(), content)
+                    : new SecretKeys.Delivered(content.length, Set.of());
         } catch (RegistryException failure) {
             throw RegistryException.invalidText("", failure.text());
         }
@@ -220,7 +255,7 @@ public final class SecretChecks {
             ConfigEntry entry = configs.all().find(key.in(namespace));
             if (entry != null
                     && delivery.decryptsFor(caller, entry)
-                    && new PlainTextChecker(configs, entry, content).revealsSecret()) {
+                    && Work.runOnStored(() -> new PlainTextChecker(configs, entry, content).revealsSecret())) {
                 throw RegistryException.invalidText(
                         "",
                         "configuration " + key + " would have plain text in place of a sealed value"

@@ -5,6 +5,7 @@ package io.roster.server.admin.secrets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import io.roster.proto.v1.ResealResponse;
 import io.roster.proto.v1.SealedConfig;
@@ -21,9 +22,11 @@ import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
+import io.roster.server.work.Work;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +64,7 @@ record KeyRotation(ConfigOperations configs, SecretKeys keys, Caller caller) {
                         (isInForce ? current : history).add(id);
                     }
                 }
-                String problem = isInForce ? whyUnreadable(entry, version, content) : "";
+                String problem = isInForce && !content.isEmpty() ? whyUnreadable(entry, version) : "";
                 if (!problem.isEmpty() && status.getUnreadableCount() < MAX_LISTED) {
                     status.addUnreadable(message(entry, version).setProblem(problem));
                 }
@@ -85,7 +88,7 @@ record KeyRotation(ConfigOperations configs, SecretKeys keys, Caller caller) {
                 if (response.getResealedCount() == MAX_LISTED) {
                     return response.setMore(true).build();
                 }
-                String problem = whySkipped(entry, version, content);
+                String problem = whySkipped(entry, version);
                 if (problem.isEmpty() && !isDryRun) {
                     problem = publish(entry, version, content);
                 }
@@ -102,7 +105,7 @@ record KeyRotation(ConfigOperations configs, SecretKeys keys, Caller caller) {
     /** Empty if the version has no sealed value. */
     private String sealedContent(ConfigVersion version) {
         byte[] content = version.isRemoval() ? new byte[0] : configs.read(version);
-        return SecretChecks.hasSealedValue(content) ? new String(content, UTF_8) : "";
+        return SecretChecks.hasSealedValue(content) ? Work.runOnStored(() -> Work.decode(content)) : "";
     }
 
     private static List<String> values(ConfigEntry entry, ConfigVersion version, String content) {
@@ -122,31 +125,31 @@ record KeyRotation(ConfigOperations configs, SecretKeys keys, Caller caller) {
         return ids;
     }
 
-    private String whyUnreadable(ConfigEntry entry, ConfigVersion version, String content) {
+    private String whyUnreadable(ConfigEntry entry, ConfigVersion version) {
         try {
-            var unused = keys.decrypt(entry.key(), version.attributes().type(), content);
+            var unused = Work.runOnStored(
+                    () -> keys.measure(entry.key(), version.attributes().type(), configs.read(version)));
             return "";
         } catch (RegistryException failure) {
             return failure.text();
         }
     }
 
-    private String whySkipped(ConfigEntry entry, ConfigVersion version, String content) {
+    private String whySkipped(ConfigEntry entry, ConfigVersion version) {
         if (entry.isRollingOut()) {
             return "a rollout is running; reseal again when it has ended";
         } else if (entry.ownership() != null && version.gray().isEmpty()) {
             return "it is managed from files; reseal the values there and apply them";
         }
-        return whyUnreadable(entry, version, content);
+        return whyUnreadable(entry, version);
     }
 
     /** Returns why it was rejected, or an empty string. Throws if no write can succeed now. */
     private String publish(ConfigEntry entry, ConfigVersion version, String content) {
-        String resealed = content;
-        for (String sealed : values(entry, version, content)) {
-            resealed = resealed.replace(
-                    sealed, keys.reseal(SealedValue.parse(sealed)).text());
-        }
+        Map<String, String> next = Maps.toMap(
+                values(entry, version, content),
+                value -> keys.reseal(SealedValue.parse(value)).text());
+        String resealed = SealedValues.replace(content, value -> next.getOrDefault(value, value));
         GrayVersion gray = entry.gray(version.gray());
         ConfigCommand command = new ConfigCommand.Publish(
                 entry.key(),

@@ -4,7 +4,9 @@ package io.roster.server.config.archive;
 
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigSyntax;
+import io.roster.server.config.YamlEvents;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.work.Work;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ final class ArchiveMetadata {
     private final Map<String, ConfigAttributes.Patch> attributes = new LinkedHashMap<>();
 
     private ArchiveMetadata(String yaml) {
-        this.events = ConfigSyntax.yamlEvents(yaml);
+        this.events = new YamlEvents(yaml);
     }
 
     /**
@@ -44,7 +46,7 @@ final class ArchiveMetadata {
     static Map<String, ConfigAttributes.Patch> read(String yaml) {
         ArchiveMetadata metadata = new ArchiveMetadata(yaml);
         try {
-            if (!metadata.readRoot()) {
+            if (!Work.run(metadata::readRoot)) {
                 throw invalid("no list", "metadata: [...]");
             }
         } catch (YamlEngineException damaged) {

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
-import java.util.HexFormat;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 
 /**
  * How a format writes a part of a string. The result is ASCII, because readers disagree on encodings: Spring reads
@@ -21,22 +24,34 @@ enum Escaping {
     XML;
 
     String apply(String text) {
-        StringBuilder escaped = new StringBuilder();
-        text.codePoints().forEach(c -> escaped.append(escape(c, escaped.isEmpty())));
+        StringWriter escaped = new StringWriter();
+        try {
+            for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+                write(text.codePointAt(at), at == 0, escaped);
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
         return escaped.toString();
     }
 
-    private String escape(int c, boolean isFirst) {
-        if (this == NONE || (c >= ' ' && c <= '~' && reserved(isFirst).indexOf(c) < 0)) {
-            return Character.toString(c);
+    /** Writes one code point. It allocates nothing, since a content can have millions that need an escape. */
+    void write(int c, boolean isFirst, Writer out) throws IOException {
+        if (this == NONE && !Character.isBmpCodePoint(c)) {
+            out.write(Character.highSurrogate(c));
+            out.write(Character.lowSurrogate(c));
+        } else if (this == NONE || (c >= ' ' && c <= '~' && reserved(isFirst).indexOf(c) < 0)) {
+            out.write(c);
         } else if (this == XML) {
-            return "&#" + c + ';';
+            out.write("&#");
+            writeDigits(c, 10, 1, out);
+            out.write(';');
+        } else if (c == '\\' || c == '"' || c == '\n') {
+            out.write('\\');
+            out.write(c == '\n' ? 'n' : c);
+        } else {
+            writeUnicode(c, out);
         }
-        return switch (c) {
-            case '\\', '"' -> "\\" + (char) c;
-            case '\n' -> "\\n";
-            default -> unicode(c);
-        };
     }
 
     private String reserved(boolean isFirst) {
@@ -45,17 +60,28 @@ enum Escaping {
             case JSON, QUOTED -> "\\\"";
             case TOML_MULTILINE -> isFirst ? "\\\" " : "\\\"";
             case PROPERTIES -> isFirst ? "\\ =:#!" : "\\";
-            case PROPERTIES_LIST -> PROPERTIES.reserved(isFirst) + ',';
+            case PROPERTIES_LIST -> isFirst ? "\\ =:#!," : "\\,";
             case XML -> "<>&\"']";
         };
     }
 
-    private String unicode(int c) {
+    private void writeUnicode(int c, Writer out) throws IOException {
         if (Character.isBmpCodePoint(c)) {
-            return "\\u" + HexFormat.of().toHexDigits((char) c);
+            out.write("\\u");
+            writeDigits(c, 16, 4, out);
+        } else if (this == QUOTED || this == TOML_MULTILINE) {
+            out.write("\\U");
+            writeDigits(c, 16, 8, out);
+        } else {
+            writeUnicode(Character.highSurrogate(c), out);
+            writeUnicode(Character.lowSurrogate(c), out);
         }
-        return this == QUOTED || this == TOML_MULTILINE
-                ? "\\U" + HexFormat.of().toHexDigits(c)
-                : unicode(Character.highSurrogate(c)) + unicode(Character.lowSurrogate(c));
+    }
+
+    private static void writeDigits(int number, int radix, int minDigits, Writer out) throws IOException {
+        if (number >= radix || minDigits > 1) {
+            writeDigits(number / radix, radix, minDigits - 1, out);
+        }
+        out.write(Character.forDigit(number % radix, radix));
     }
 }

@@ -3,6 +3,11 @@
 package io.roster.server.config.secret;
 
 import io.roster.server.config.ConfigRules;
+import io.roster.server.work.Work;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -16,18 +21,18 @@ import java.util.stream.Stream;
 
 /**
  * Finds the sealed values of a content, and replaces them so that a parser reads each plain text unchanged, within one
- * string. Comments stay sealed. Stateless; thread: any that may work for long, because a content can have 10 MiB.
+ * string. Comments stay sealed. What parses a content is a {@link Work}. Stateless; thread: any that may work for long.
  */
 public final class SealedValues {
     public static final String PREFIX = "roster-sealed.v1.";
 
     /** The prefix, also if a line continuation splits it. */
-    private static final Pattern WRAPPED_PREFIX = Pattern.compile(PREFIX.chars()
+    static final Pattern WRAPPED_PREFIX = Pattern.compile(PREFIX.chars()
             .mapToObj(each -> Pattern.quote(Character.toString(each)))
             .collect(Collectors.joining("(?:\\\\[\r\n]\\s*+)?")));
 
     /** Any text may follow the tag. The second alternative is a damaged value, which must not pass for a password. */
-    private static final Pattern VALUE = Pattern.compile(
+    static final Pattern VALUE = Pattern.compile(
             Pattern.quote(PREFIX) + "[\\w-]++\\.\\.[\\w-]++\\.[\\w-]*+\\.[\\w-]{22}|" + WRAPPED_PREFIX + "[\\w.-]*+");
 
     private static final Set<String> FORMATS = Set.of("yaml", "json", "properties", "toml", "xml");
@@ -48,16 +53,21 @@ public final class SealedValues {
 
     /** The distinct values outside comments, damaged ones included; all values if {@link #open} rejects the content. */
     public static List<String> find(String content, String type, String name) {
-        Set<String> found = new LinkedHashSet<>();
-        try {
-            open(content, type, name, value -> {
+        return Work.runOnStored(() -> {
+            Set<String> found = new LinkedHashSet<>();
+            UnaryOperator<String> collect = value -> {
                 found.add(value);
                 return "";
-            });
-        } catch (IllegalArgumentException unreadable) {
-            occurrences(content).forEach(value -> found.add(value.group()));
-        }
-        return List.copyOf(found);
+            };
+            try {
+                write(content, type, name, collect, Writer.nullWriter());
+            } catch (IllegalArgumentException unreadable) {
+                for (Matcher value = VALUE.matcher(content); value.find(); Work.check()) {
+                    found.add(value.group());
+                }
+            }
+            return List.copyOf(found);
+        });
     }
 
     /**
@@ -71,14 +81,40 @@ public final class SealedValues {
         if (!occurIn(content)) {
             return content;
         }
-        return switch (format(type, name)) {
-            case "yaml" -> YamlSubstitution.apply(content, decrypt);
-            case "json" -> new Substitution(content, decrypt).json();
-            case "properties" -> new Substitution(content, decrypt).properties();
-            case "toml" -> new Substitution(content, decrypt).toml();
-            case "xml" -> new Substitution(content, decrypt).xml();
-            default -> new Substitution(content, decrypt).text();
-        };
+        return Work.runOnStored(() -> {
+            StringWriter opened = new StringWriter(content.length());
+            write(content, type, name, decrypt, opened);
+            return opened.toString();
+        });
+    }
+
+    /** Writes what {@link #open} returns, without holding it. */
+    static void write(String content, String type, String name, UnaryOperator<String> decrypt, Writer target) {
+        Work.execute(() -> {
+            Rewriter out = new Rewriter(target);
+            try {
+                if (occurIn(content)) {
+                    substitute(content, format(type, name), decrypt, out);
+                } else {
+                    out.write(content);
+                }
+                out.flush();
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        });
+    }
+
+    private static void substitute(String content, String format, UnaryOperator<String> decrypt, Rewriter out)
+            throws IOException {
+        switch (format) {
+            case "yaml" -> YamlSubstitution.write(content, decrypt, out);
+            case "json" -> new Substitution(content, decrypt, out).json();
+            case "properties" -> new Substitution(content, decrypt, out).properties();
+            case "toml" -> new Substitution(content, decrypt, out).toml();
+            case "xml" -> new Substitution(content, decrypt, out).xml();
+            default -> new Substitution(content, decrypt, out).text();
+        }
     }
 
     /** All forms in which {@link #open} writes a plain text. */
@@ -92,7 +128,7 @@ public final class SealedValues {
     }
 
     /** Replaces each sealed value once; a replacement is not searched again. */
-    static String replace(String text, UnaryOperator<String> replacement) {
+    public static String replace(String text, UnaryOperator<String> replacement) {
         return VALUE.matcher(text).replaceAll(value -> Matcher.quoteReplacement(replacement.apply(value.group())));
     }
 

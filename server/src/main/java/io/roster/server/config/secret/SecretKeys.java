@@ -2,15 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.hash.Hashing;
+import com.google.common.io.CountingOutputStream;
+import com.google.protobuf.ByteString;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
+import io.roster.server.work.Work;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -99,7 +110,10 @@ public final class SecretKeys {
 
     /** The plain text of one value that a configuration stores. */
     public String decryptValue(ConfigKey stored, String sealed) {
-        SealedValue value = SealedValue.parse(sealed);
+        return decryptValue(stored, SealedValue.parse(sealed));
+    }
+
+    private String decryptValue(ConfigKey stored, SealedValue value) {
         String plain = value.decrypt(key(value.keyId()));
         if (!value.scope().contains(stored)) {
             throw RegistryException.precondition(
@@ -108,13 +122,50 @@ public final class SecretKeys {
         return plain;
     }
 
-    /** A content with the plain texts in place of its sealed values. */
-    public String decrypt(ConfigKey stored, String type, String content) {
+    /** What a content needs for its delivery, and how long it is then. */
+    public record Delivered(long bytes, Set<String> keyIds) {}
+
+    /** A stored content with the plain texts in place of its sealed values. */
+    public byte[] decrypt(ConfigKey stored, String type, byte[] content) {
         try {
-            return SealedValues.open(content, type, stored.dataId(), value -> decryptValue(stored, value));
-        } catch (IllegalArgumentException | RegistryException failure) {
-            throw RegistryException.precondition(ErrorText.NOT_DECRYPTABLE.of(stored, failure.getMessage()));
+            return Work.runOnStored(() -> {
+                ByteString.Output plain = ByteString.newOutput();
+                decrypt(stored, type, content, plain, keyId -> {});
+                // The last piece is copied, and then all pieces.
+                Work.checkRoomFor(2L * plain.size());
+                return plain.toByteString().toByteArray();
+            });
+        } catch (RegistryException failure) {
+            throw failure.code() == RegistryException.Code.RESOURCE_EXHAUSTED
+                    ? undecryptable(stored, failure)
+                    : failure;
         }
+    }
+
+    /** Decrypts a content, and only counts the result. */
+    public Delivered measure(ConfigKey stored, String type, byte[] content) {
+        CountingOutputStream plain = new CountingOutputStream(OutputStream.nullOutputStream());
+        Set<String> keyIds = new TreeSet<>();
+        Work.execute(() -> decrypt(stored, type, content, plain, keyIds::add));
+        return new Delivered(plain.getCount(), keyIds);
+    }
+
+    private void decrypt(ConfigKey stored, String type, byte[] content, OutputStream out, Consumer<String> keyIds) {
+        UnaryOperator<String> decrypt = text -> {
+            SealedValue value = SealedValue.parse(text);
+            keyIds.accept(value.keyId());
+            return decryptValue(stored, value);
+        };
+        try {
+            SealedValues.write(
+                    Work.decode(content), type, stored.dataId(), decrypt, new OutputStreamWriter(out, UTF_8));
+        } catch (IllegalArgumentException | RegistryException failure) {
+            throw undecryptable(stored, failure);
+        }
+    }
+
+    private static RegistryException undecryptable(ConfigKey stored, RuntimeException cause) {
+        return RegistryException.precondition(ErrorText.NOT_DECRYPTABLE.of(stored, cause.getMessage()));
     }
 
     private SecretKey key(String id) {

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
+import io.roster.server.config.secret.Rewriter.Rest;
+import io.roster.server.work.Work;
+import java.io.IOException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * Replaces sealed values in the formats whose parsers report no exact positions. A pattern for each format splits the
  * content into comments, strings and the rest. Its loops are possessive and its closing delimiters optional, so any
- * content takes linear time and no stack. Used once, by one thread.
+ * content takes linear time and no stack. Used once, within a {@link Work}.
  */
 final class Substitution {
     private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"?";
@@ -42,67 +45,96 @@ final class Substitution {
     private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
 
     private static final Pattern LINES = tokens("(?!)", "[^\r\n]++");
+    private static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
     private static final Pattern AFTER_BACKSLASH = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*+\\\\" + BARE_VALUE);
 
     private final String content;
     private final UnaryOperator<String> decrypt;
-    private int tokenStart;
+    private final Rewriter out;
+    private final Matcher prefix;
 
-    Substitution(String content, UnaryOperator<String> decrypt) {
+    /** The token that is being written. */
+    private int start;
+
+    private int end;
+
+    /** Writes the present token, which has a sealed value. */
+    private interface TokenWriter {
+        void write() throws IOException;
+    }
+
+    Substitution(String content, UnaryOperator<String> decrypt, Rewriter out) {
         this.content = content;
         this.decrypt = decrypt;
+        this.out = out;
+        this.prefix = SealedValues.WRAPPED_PREFIX.matcher(content);
     }
 
-    String json() {
-        return rewrite(JSON, token -> inQuotes(token, Escaping.JSON));
+    void json() throws IOException {
+        rewrite(JSON, () -> writeInQuotes(Escaping.JSON));
     }
 
-    String toml() {
-        return rewrite(TOML, token -> {
-            Matcher literal = TOML_LITERAL.matcher(token);
+    void toml() throws IOException {
+        rewrite(TOML, () -> {
+            Matcher literal = inToken(TOML_LITERAL);
             if (!literal.matches()) {
-                return inQuotes(token, token.startsWith("\"\"\"") ? Escaping.TOML_MULTILINE : Escaping.QUOTED);
+                writeInQuotes(content.startsWith("\"\"\"", start) ? Escaping.TOML_MULTILINE : Escaping.QUOTED);
+                return;
             }
             // A literal string has no escapes, so it becomes a basic one.
-            String value = literal.group(token.startsWith("'''") ? 1 : 2).replace("\r\n", "\n");
-            return '"' + Escaping.QUOTED.apply(SealedValues.replace(value, decrypt)) + '"';
+            int value = literal.start(1) < 0 ? 2 : 1;
+            out.write("\"");
+            out.replace(
+                    content,
+                    literal.start(value),
+                    literal.end(value),
+                    decrypt,
+                    Escaping.QUOTED,
+                    Rest.ESCAPED_WITH_LINE_FEEDS);
+            out.write("\"");
         });
     }
 
-    String properties() {
-        return rewrite(PROPERTIES, line -> {
-            Matcher key = PROPERTY_KEY.matcher(line);
-            require(key.lookingAt() && !SealedValues.occurIn(key.group()), "in a key", "key=value");
-            return withBackslashes(line, key.group().endsWith("[]") ? Escaping.PROPERTIES_LIST : Escaping.PROPERTIES);
+    void properties() throws IOException {
+        rewrite(PROPERTIES, () -> {
+            Matcher key = inToken(PROPERTY_KEY);
+            require(key.lookingAt() && !hasValue(start, key.end()), "in a key", "key=value");
+            boolean isList = key.end() - start >= 2 && content.startsWith("[]", key.end() - 2);
+            writeWithBackslashes(isList ? Escaping.PROPERTIES_LIST : Escaping.PROPERTIES);
         });
     }
 
-    String xml() {
-        return rewrite(XML, token -> {
-            if (token.startsWith(CDATA_START) && token.endsWith(CDATA_END)) {
+    void xml() throws IOException {
+        rewrite(XML, () -> {
+            int textEnd = end - CDATA_END.length();
+            if (content.startsWith(CDATA_START, start) && content.startsWith(CDATA_END, textEnd)) {
                 // CDATA has no escapes, so it becomes ordinary text.
-                String text = token.substring(CDATA_START.length(), token.length() - CDATA_END.length());
-                return Escaping.XML.apply(SealedValues.replace(text.replaceAll("\r\n?", "\n"), this::decryptForXml));
+                int textStart = start + CDATA_START.length();
+                out.replace(
+                        content, textStart, textEnd, this::decryptForXml, Escaping.XML, Rest.ESCAPED_WITH_LINE_FEEDS);
+                return;
             }
-            String names =
-                    token.startsWith("<") ? ATTRIBUTE_VALUE.matcher(token).replaceAll("") : "";
-            require(!SealedValues.occurIn(names), "in a tag", "in text or in an attribute's value");
-            return SealedValues.replace(token, value -> Escaping.XML.apply(decryptForXml(value)));
+            require(
+                    content.charAt(start) != '<' || !hasValueInNames(),
+                    "in a tag",
+                    "in text or in an attribute's value");
+            out.replace(content, start, end, this::decryptForXml, Escaping.XML, Rest.UNCHANGED);
         });
     }
 
     /** The format is unknown, but in most formats a further line is a further setting. */
-    String text() {
-        return rewrite(LINES, line -> {
-            String stripped = line.strip();
-            return SealedValues.replace(line, value -> {
+    void text() throws IOException {
+        rewrite(LINES, () -> {
+            int strippedLength = strippedLength();
+            UnaryOperator<String> decryptForLine = value -> {
                 String plain = decrypt.apply(value);
                 require(
-                        stripped.equals(value) || !(plain.contains("\n") || plain.contains("\r")),
+                        value.length() == strippedLength || !(plain.contains("\n") || plain.contains("\r")),
                         "with several lines",
                         "on a line of its own, or the type yaml, json, properties, toml or xml");
                 return plain;
-            });
+            };
+            out.replace(content, start, end, decryptForLine, Escaping.NONE, Rest.UNCHANGED);
         });
     }
 
@@ -110,26 +142,59 @@ final class Substitution {
         return Pattern.compile("(?<comment>" + comment + ")|" + String.join("|", others), Pattern.DOTALL);
     }
 
-    private String rewrite(Pattern tokens, UnaryOperator<String> replacement) {
-        StringBuilder result = new StringBuilder();
-        Matcher token = tokens.matcher(content);
-        while (token.find()) {
-            if (token.start("comment") < 0 && SealedValues.occurIn(token.group())) {
-                tokenStart = token.start();
-                token.appendReplacement(result, Matcher.quoteReplacement(replacement.apply(token.group())));
+    private void rewrite(Pattern tokens, TokenWriter writer) throws IOException {
+        int written = 0;
+        for (Matcher token = tokens.matcher(content); token.find(); Work.check()) {
+            if (token.start("comment") < 0 && hasValue(token.start(), token.end())) {
+                start = token.start();
+                end = token.end();
+                out.copy(content, written, start);
+                writer.write();
+                written = end;
             }
         }
-        return token.appendTail(result).toString();
+        out.copy(content, written, content.length());
     }
 
-    private String inQuotes(String token, Escaping escaping) {
-        require(token.startsWith("\""), "outside a string", "double quotes around it");
-        return withBackslashes(token, escaping);
+    private Matcher inToken(Pattern pattern) {
+        return pattern.matcher(content).region(start, end);
     }
 
-    private String withBackslashes(String token, Escaping escaping) {
-        require(!AFTER_BACKSLASH.matcher(token).find(), "after a single backslash", "two backslashes or none");
-        return SealedValues.replace(token, value -> escaping.apply(decrypt.apply(value)));
+    private boolean hasValue(int from, int to) {
+        return prefix.region(from, to).find();
+    }
+
+    /** Whether a tag has a sealed value outside the values of its attributes. */
+    private boolean hasValueInNames() {
+        int from = start;
+        for (Matcher attribute = inToken(ATTRIBUTE_VALUE); attribute.find(); from = attribute.end()) {
+            if (hasValue(from, attribute.start())) {
+                return true;
+            }
+        }
+        return hasValue(from, end);
+    }
+
+    private int strippedLength() {
+        int first = start;
+        while (Character.isWhitespace(content.charAt(first))) {
+            first++;
+        }
+        int last = end - 1;
+        while (Character.isWhitespace(content.charAt(last))) {
+            last--;
+        }
+        return last + 1 - first;
+    }
+
+    private void writeInQuotes(Escaping escaping) throws IOException {
+        require(content.charAt(start) == '"', "outside a string", "double quotes around it");
+        writeWithBackslashes(escaping);
+    }
+
+    private void writeWithBackslashes(Escaping escaping) throws IOException {
+        require(!inToken(AFTER_BACKSLASH).find(), "after a single backslash", "two backslashes or none");
+        out.replace(content, start, end, decrypt, escaping, Rest.UNCHANGED);
     }
 
     private String decryptForXml(String value) {
@@ -140,8 +205,13 @@ final class Substitution {
 
     private void require(boolean condition, String problem, String expected) {
         if (!condition) {
-            int valueStart = content.indexOf(SealedValues.PREFIX, tokenStart);
-            long line = content.substring(0, valueStart + 1).lines().count();
+            int valueStart = content.indexOf(SealedValues.PREFIX, start);
+            long line = LINE_BREAK
+                            .matcher(content)
+                            .region(0, Math.max(0, valueStart))
+                            .results()
+                            .count()
+                    + 1;
             throw new IllegalArgumentException(
                     "line " + line + ": a sealed value " + problem + " (expected: " + expected + ")");
         }

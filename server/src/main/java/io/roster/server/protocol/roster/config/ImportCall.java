@@ -3,6 +3,7 @@
 package io.roster.server.protocol.roster.config;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.roster.proto.v1.ImportConfigsRequest;
@@ -25,6 +26,7 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
+import io.roster.server.work.Work;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -62,10 +64,11 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
                 .addAllWarnings(Sentences.texts(warnings))
                 .addAllCodedWarnings(Sentences.encodeAll(warnings));
         content.leftOut().forEach(each -> response.addLeftOut(each.toString()));
-        for (int i = 0; i < content.items().size(); i++) {
-            response.addConfigs(
-                    checked(request, content.items().get(i), plan.effects().get(i)));
-        }
+        // One budget for all checks, and a step for each.
+        Work.execute(() -> Streams.forEachPair(
+                content.items().stream(),
+                plan.effects().stream(),
+                (item, planned) -> Work.execute(() -> response.addConfigs(checked(request, item, planned)))));
         if (request.getCheckOnly() && request.getStrict() && !plan.isRefused()) {
             configs.all().checkQuotas(plan.commands());
         }
