@@ -8,12 +8,17 @@ import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
+import io.roster.server.cli.client.ConfigDirectory.UsualFile;
 import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.config.archive.FileFilter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,12 +77,19 @@ final class ConfigApplyCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
-        ConfigDirectory files = ConfigDirectory.read(directory, group());
+        ConfigDirectory files =
+                ConfigDirectory.read(directory, group(), (entries, usual) -> appliedBefore(server, entries, usual));
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
             invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
         }
-        ApplyConfigsResponse result = send(server, request(files));
+        List<String> gaps = CheckoutGaps.of(files);
+        gaps.forEach(invocation::warn);
+        if (prunes && !gaps.isEmpty()) {
+            checkNothingToPrune(server, files, gaps);
+        }
+        ApplyConfigsResponse result =
+                send(server, request(files).setPrune(prunes && gaps.isEmpty()).build());
         result.getWarningsList().forEach(invocation::warn);
         Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
         for (AppliedConfig each : result.getConfigsList()) {
@@ -103,12 +115,60 @@ final class ConfigApplyCommand extends ServerCommand {
         return invocation.has("--group") ? groupOption : "";
     }
 
-    private ApplyConfigsRequest request(ConfigDirectory files) throws IOException {
+    private String owner() throws IOException {
+        return owner == null ? DirectoryOwner.of(directory, group()) : owner;
+    }
+
+    /** Earlier releases published such files. To skip them now would let them go stale, or prune them. */
+    private Predicate<UsualFile> appliedBefore(
+            Connection server, List<ConfigDirectory.Entry> entries, List<UsualFile> usual) throws IOException {
+        Set<String> owned = entries.isEmpty()
+                ? owned(server, usual.get(0).group(), usual.get(0).dataId())
+                : owned(server, entries.get(0).group(), entries.get(0).dataId());
+        Predicate<UsualFile> isOwned = file -> owned.contains(file.group() + '/' + file.dataId());
+        usual.stream()
+                .filter(isOwned)
+                .forEach(file -> invocation.warn(file.shown() + " is applied because an earlier apply published it;"
+                        + " to stop that, add it to " + FileFilter.IGNORE_FILE));
+        return isOwned;
+    }
+
+    private void checkNothingToPrune(Connection server, ConfigDirectory files, List<String> gaps) throws IOException {
+        ConfigDirectory.Entry first = files.entries().get(0);
+        Set<String> orphans = owned(server, first.group(), first.dataId());
+        files.entries().forEach(each -> orphans.remove(each.group() + '/' + each.dataId()));
+        if (!orphans.isEmpty()) {
+            throw new CommandException("nothing was changed: --prune would delete "
+                    + orphans.iterator().next() + (orphans.size() > 1 ? " and " + (orphans.size() - 1) + " more" : "")
+                    + ", but the checkout is incomplete: " + gaps.get(0) + ". If that path has no configurations,"
+                    + " add it to " + FileFilter.IGNORE_FILE);
+        }
+    }
+
+    /**
+     * The owner's configurations as GROUP/NAME. Only a dry run lists them, as those without a file. Its one file is
+     * invalid, so that no quota rejects it, and is named after a real one, which the user may read.
+     */
+    private Set<String> owned(Connection server, String group, String dataId) throws IOException {
         ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
                 .setNamespace(namespace.name)
-                .setOwner(owner == null ? DirectoryOwner.of(directory, group()) : owner)
+                .setOwner(owner())
+                .setCheckOnly(true);
+        request.addFilesBuilder()
+                .setGroup(group)
+                .setDataId(dataId.substring(0, Math.min(dataId.length(), 200)) + ".roster-dry-run.json")
+                .setContent("{");
+        return send(server, request.build()).getConfigsList().stream()
+                .filter(each -> each.getEffect() == Effect.EFFECT_ORPHANED)
+                .map(ConfigApplyCommand::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private ApplyConfigsRequest.Builder request(ConfigDirectory files) throws IOException {
+        ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
+                .setNamespace(namespace.name)
+                .setOwner(owner())
                 .setCheckOnly(isDryRun)
-                .setPrune(prunes)
                 .setOverwrite(overwrites)
                 .setTakeOver(takesOver)
                 .setForce(isForced)
@@ -119,7 +179,7 @@ final class ConfigApplyCommand extends ServerCommand {
                         .setGroup(each.group())
                         .setDataId(each.dataId())
                         .setContent(each.content()));
-        return request.build();
+        return request;
     }
 
     private static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {

@@ -5,18 +5,24 @@ package io.roster.server.cli.client;
 import com.google.protobuf.ByteString;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.config.archive.FileFilter;
+import io.roster.server.config.archive.FileFilter.Verdict;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,15 +41,17 @@ final class ConfigDirectory {
     /** Kubernetes replaces this link to change all files of a mounted ConfigMap or Secret at once. */
     private static final String MOUNTED_DATA = "..data";
 
-    /** Documentation, and what editors, merges and file managers leave behind. */
-    private static final Pattern SKIPPED = Pattern.compile(
-            "(?i)readme(\\.(md|txt|adoc|rst))?|thumbs\\.db|desktop\\.ini|__MACOSX|lost\\+found|#.*#|.*~|.*\\.(orig|rej)");
-
     private final Path directory;
     private final Path root;
     private final String group;
     private final Map<String, Entry> entries = new TreeMap<>();
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
+    private final List<UsualFile> usual = new ArrayList<>();
+
+    /** The path below the directory for each real path. */
+    private final Map<Path, String> directories = new LinkedHashMap<>();
+
+    private FileFilter filter = new FileFilter("");
     private @Nullable ByteString metadata;
     private int visited;
     private int bytes;
@@ -56,6 +64,18 @@ final class ConfigDirectory {
      */
     record Entry(Path file, String group, String dataId, String content) {}
 
+    /** A file such as LICENSE, with the group and name that it would have. They need not be valid. */
+    record UsualFile(Path path, Path shown, String group, String dataId) {}
+
+    /** Chooses the usual files of a repository that are configurations nevertheless. */
+    interface Choice {
+        Choice NONE = (entries, usual) -> file -> false;
+        Choice ALL = (entries, usual) -> file -> true;
+
+        /** Is called only if there are usual files. */
+        Predicate<UsualFile> among(List<Entry> entries, List<UsualFile> usual) throws IOException;
+    }
+
     private ConfigDirectory(Path directory, Path root, String group) {
         this.directory = directory;
         this.root = root;
@@ -63,13 +83,13 @@ final class ConfigDirectory {
     }
 
     /**
-     * Reads a directory without its hidden files.
+     * Reads a directory without the files that {@link FileFilter} skips.
      *
      * @param group the group of all files, at any depth. If it is empty, each subdirectory is a group, and the other
      *     files are in the default group.
      * @throws CommandException if there are no configurations, or if a file cannot be one
      */
-    static ConfigDirectory read(Path directory, String group) throws IOException {
+    static ConfigDirectory read(Path directory, String group, Choice choice) throws IOException {
         Path root = directory.toRealPath();
         if (directory.toString().isEmpty() || !Files.isDirectory(root)) {
             throw new CommandException("'" + directory + "' is not a directory");
@@ -77,7 +97,12 @@ final class ConfigDirectory {
         ConfigDirectory read = new ConfigDirectory(directory, root, group);
         Path mounted = root.resolve(MOUNTED_DATA);
         Path top = Files.isSymbolicLink(mounted) ? read.target(mounted, directory.resolve(MOUNTED_DATA)) : root;
-        read.addAll(top, directory, 0);
+        if (Files.exists(top.resolve(FileFilter.IGNORE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+            Path shown = directory.resolve(FileFilter.IGNORE_FILE);
+            read.filter = filter(shown, read.content(read.target(top.resolve(FileFilter.IGNORE_FILE), shown), shown));
+        }
+        read.addAll(top, directory, "", 0);
+        read.addUsualFiles(choice);
         if (!top.equals(root) && !top.equals(mounted.toRealPath())) {
             throw new CommandException(directory + " changed while it was read; try again");
         }
@@ -103,24 +128,76 @@ final class ConfigDirectory {
         return metadata;
     }
 
-    private void addAll(Path parent, Path shownParent, int depth) throws IOException {
+    /** The real paths of the directories that were read. */
+    Set<Path> directories() {
+        return Collections.unmodifiableSet(directories.keySet());
+    }
+
+    /** Whether a real path could be or contain a configuration of this directory, if it existed. */
+    boolean wouldRead(Path path, boolean isDirectory) {
+        for (Path above = path; above != null; above = above.getParent()) {
+            String prefix = directories.get(above);
+            if (prefix != null) {
+                String rest = above.relativize(path).toString().replace('\\', '/');
+                Verdict verdict = rest.isEmpty() ? Verdict.CONFIGURATION : verdict(prefix + rest, isDirectory);
+                return verdict == Verdict.CONFIGURATION || verdict == Verdict.USUAL;
+            }
+        }
+        return isDirectory && root.startsWith(path);
+    }
+
+    private static FileFilter filter(Path file, ByteString patterns) {
+        if (!patterns.isValidUtf8()) {
+            throw new CommandException(file + " has another encoding (expected: UTF-8)");
+        }
+        try {
+            return new FileFilter(patterns.toStringUtf8());
+        } catch (RegistryException unsupported) {
+            throw new CommandException(unsupported.text());
+        }
+    }
+
+    private Verdict verdict(String path, boolean isDirectory) {
+        try {
+            return filter.of(path, isDirectory);
+        } catch (RegistryException tooCostly) {
+            throw new CommandException(tooCostly.text());
+        }
+    }
+
+    /** @param prefix the path of the parent below the directory: empty, or with a slash at its end */
+    private void addAll(Path parent, Path shownParent, String prefix, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw new CommandException(
                     shownParent + " is too deep (expected: at most " + MAX_DEPTH + " levels, and no cycle of links)");
         }
+        directories.putIfAbsent(parent, prefix);
         for (Path child : children(parent)) {
             String name = child.getFileName().toString();
             Path shown = shownParent.resolve(child.getFileName());
-            if (name.startsWith(".")) {
-                if (depth == 0 && name.equals(ConfigArchive.METADATA)) {
-                    metadata = content(target(child, shown), shown);
-                }
-            } else if (SKIPPED.matcher(name).matches()) {
-                leftOut.add(new ConfigArchive.LeftOut(shown.toString(), "not a configuration"));
-            } else if (Files.isDirectory(child)) {
-                addAll(target(child, shown), shown, depth + 1);
-            } else {
+            boolean isDirectory = Files.isDirectory(child);
+            Verdict verdict = verdict(prefix + name, isDirectory);
+            if (depth == 0 && name.equals(ConfigArchive.METADATA)) {
+                metadata = content(target(child, shown), shown);
+            } else if (verdict == Verdict.CONFIGURATION && isDirectory) {
+                addAll(target(child, shown), shown, prefix + name + '/', depth + 1);
+            } else if (verdict == Verdict.CONFIGURATION) {
                 add(target(child, shown), shown, group(shown, depth), name);
+            } else if (verdict == Verdict.USUAL && (depth <= 1 || !group.isEmpty())) {
+                usual.add(new UsualFile(child, shown, group(shown, depth), name));
+            } else if (verdict != Verdict.HIDDEN) {
+                leftOut.add(new ConfigArchive.LeftOut(shown.toString(), verdict.reason()));
+            }
+        }
+    }
+
+    private void addUsualFiles(Choice choice) throws IOException {
+        Predicate<UsualFile> isWanted = usual.isEmpty() ? file -> false : choice.among(entries(), List.copyOf(usual));
+        for (UsualFile file : usual) {
+            if (isWanted.test(file)) {
+                add(target(file.path(), file.shown()), file.shown(), file.group(), file.dataId());
+            } else {
+                leftOut.add(new ConfigArchive.LeftOut(file.shown().toString(), Verdict.USUAL.reason()));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
 import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.config.archive.FileFilter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -79,13 +80,22 @@ final class ConfigImportCommand extends ServerCommand {
         if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
             // The attributes of an unpacked export name its original groups, so the server changes those.
             boolean isExport = Files.exists(Path.of(file, ConfigArchive.METADATA));
-            ConfigDirectory directory = ConfigDirectory.read(Path.of(file), isExport ? "" : group);
-            request.setArchive(zip(directory)).setGroup(isExport ? group : "");
+            ConfigDirectory directory = isExport
+                    ? ConfigDirectory.read(Path.of(file), "", ConfigDirectory.Choice.ALL)
+                    : ConfigDirectory.read(Path.of(file), group, ConfigDirectory.Choice.NONE);
+            // A dump has groups of its own, too.
+            request.setArchive(zip(directory)).setGroup(isExport || hasDump(directory) ? group : "");
             directory.leftOut().forEach(each -> leftOut.add(each.toString()));
         } else {
             request.setArchive(ByteString.copyFrom(ConfigCommand.read(file)));
         }
         report(send(server, request.build()).toBuilder().addAllLeftOut(leftOut).build(), out);
+    }
+
+    private static boolean hasDump(ConfigDirectory directory) {
+        return directory.entries().stream()
+                .anyMatch(each ->
+                        ConfigArchive.isDump(each.dataId(), each.content().getBytes(StandardCharsets.UTF_8)));
     }
 
     private static ByteString zip(ConfigDirectory directory) throws IOException {
@@ -99,9 +109,17 @@ final class ConfigImportCommand extends ServerCommand {
             if (metadata != null) {
                 zip.putNextEntry(new ZipEntry(ConfigArchive.METADATA));
                 metadata.writeTo(zip);
+            } else if (directory.entries().stream().anyMatch(ConfigImportCommand::isSkippedByDefault)) {
+                // The files are chosen already, so the server must skip none.
+                zip.putNextEntry(new ZipEntry(FileFilter.IGNORE_FILE));
+                zip.write("!*".getBytes(StandardCharsets.UTF_8));
             }
         }
         return archive.toByteString();
+    }
+
+    private static boolean isSkippedByDefault(ConfigDirectory.Entry entry) {
+        return new FileFilter("").of(entry.group() + '/' + entry.dataId(), false) != FileFilter.Verdict.CONFIGURATION;
     }
 
     /** An older server would ignore the new fields and import into other groups, so a dry run comes first. */

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -46,13 +45,10 @@ final class DirectoryOwner {
 
     private static String location(Path directory) throws IOException {
         Path real = directory.toRealPath();
-        Path checkout = real;
-        while (checkout != null && !Files.exists(checkout.resolve(".git"))) {
-            checkout = checkout.getParent();
-        }
+        GitCheckout checkout = GitCheckout.around(real);
         String origin = checkout == null ? null : origin(checkout);
         if (checkout != null && origin != null) {
-            return origin + ":/" + checkout.relativize(real).toString().replace('\\', '/');
+            return origin + ":/" + checkout.root().relativize(real).toString().replace('\\', '/');
         }
         try {
             // Not the real path: a link such as "current" leads to another directory after each deployment.
@@ -64,19 +60,9 @@ final class DirectoryOwner {
         }
     }
 
-    private static @Nullable String origin(Path checkout) throws IOException {
-        Path git = checkout.resolve(".git");
-        if (Files.isRegularFile(git)) {
-            // A worktree or a submodule.
-            git = checkout.resolve(text(git).replaceFirst("^gitdir:\\s*", ""));
-        }
-        Matcher origin =
-                ORIGIN.matcher(text(git.resolve(text(git.resolve("commondir"))).resolve("config")));
+    private static @Nullable String origin(GitCheckout checkout) throws IOException {
+        Matcher origin = ORIGIN.matcher(checkout.config());
         return origin.find() ? repository(origin.group(1).strip()) : null;
-    }
-
-    private static String text(Path file) throws IOException {
-        return Files.isRegularFile(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip() : "";
     }
 
     private static String repository(String url) {

@@ -7,6 +7,8 @@ import static io.roster.server.config.archive.ConfigArchive.invalid;
 import com.google.common.base.Utf8;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an archive as Nacos, people and their packers make it. Used once, by one thread. */
@@ -27,20 +30,17 @@ final class ArchiveReader {
     private static final Pattern JUNK =
             Pattern.compile("(?is)(.*/)?(__MACOSX/.*|\\.git/.*|\\.DS_Store|\\._[^/]*|desktop\\.ini|Thumbs\\.db)");
 
-    private static final Pattern HIDDEN_OR_README =
-            Pattern.compile("(?i)(^|/)(\\.[^./]|readme(\\.(md|txt|adoc|rst))?$)");
-
     /** Longer than the longest group and dataId in a folder. */
     private static final int MAX_NAME = 1_024;
 
     private final Map<String, byte[]> entries = new LinkedHashMap<>();
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
-    private final String commonGroup;
+    private final List<String> gitFiles = new ArrayList<>();
+    private final boolean isFromGit;
 
-    /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
-    ArchiveReader(byte[] archive, String commonGroup) {
-        this.commonGroup = commonGroup;
+    ArchiveReader(byte[] archive) {
         ZipEntries zip = new ZipEntries(archive);
+        isFromGit = zip.hasCommitAsComment();
         try {
             int left = MAX_BYTES;
             int count = 0;
@@ -61,13 +61,16 @@ final class ArchiveReader {
 
     private void add(String path, byte[] content) {
         String slashed = path.replace('\\', '/');
-        String name = slashed.startsWith("./") ? slashed.substring(2) : slashed;
+        String name = EntryPaths.decoded(slashed.startsWith("./") ? slashed.substring(2) : slashed);
         if (name.length() > MAX_NAME) {
             leaveOut(name, "a name that is too long");
         } else if (name.isEmpty() || name.endsWith("/")) {
             return;
         } else if (JUNK.matcher(name).matches()) {
             leaveOut(name, "a file of the system that has packed it");
+            if (name.endsWith("/.git/HEAD")) {
+                gitFiles.add(name);
+            }
         } else if (entries.put(name, content) != null) {
             throw invalid("two entries " + name, "different names");
         }
@@ -77,8 +80,62 @@ final class ArchiveReader {
         leftOut.add(new ConfigArchive.LeftOut(Text.shown(name), reason));
     }
 
-    ConfigArchive.Content content() {
-        removeOuterFolder();
+    /** Reads it as Nacos does: each entry group/dataId is a configuration. */
+    ConfigArchive.Content asExport() {
+        remove(OuterFolder.ofExport(List.copyOf(entries.keySet())));
+        return content(items("", false), List.of());
+    }
+
+    /** Unless it is an export, only some of its files are configurations. It may also hold a dump. */
+    ConfigArchive.Content asFiles(ConfigArchive.Target target) {
+        OuterFolder folder = OuterFolder.of(
+                Stream.concat(entries.keySet().stream(), gitFiles.stream()).toList(), isFromGit);
+        remove(folder);
+        boolean isExport = entries.containsKey(ConfigArchive.METADATA) || entries.containsKey(ConfigArchive.APPS);
+        List<byte[]> dumps = isExport ? List.of() : removeOtherFiles();
+        List<ConfigArchive.Item> items = items(target.group(), folder.isRepository());
+        if (items.isEmpty() && dumps.size() > 1) {
+            throw invalid(dumps.size() + " database dumps", "one of them; unzip the file");
+        } else if (items.isEmpty() && dumps.size() == 1) {
+            return new DumpReader(target).read(dumps.get(0));
+        } else if (!target.sourceNamespace().isEmpty()) {
+            throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
+        }
+        return content(
+                items,
+                folder.isRepository() && target.group().isEmpty()
+                        ? List.of(Text.shown(folder.prefix()) + " is read as a repository and not as a group")
+                        : List.of());
+    }
+
+    private void remove(OuterFolder folder) {
+        Map<String, byte[]> all = new LinkedHashMap<>(entries);
+        entries.clear();
+        all.forEach(
+                (name, content) -> entries.put(name.substring(folder.prefix().length()), content));
+    }
+
+    /** Returns the database dumps among them. */
+    private List<byte[]> removeOtherFiles() {
+        byte[] patterns = entries.remove(FileFilter.IGNORE_FILE);
+        FileFilter filter = new FileFilter(patterns == null ? "" : text(FileFilter.IGNORE_FILE, patterns));
+        List<byte[]> dumps = new ArrayList<>();
+        new LinkedHashMap<>(entries).forEach((name, content) -> {
+            FileFilter.Verdict verdict = filter.of(name, false);
+            if (verdict != FileFilter.Verdict.CONFIGURATION) {
+                leaveOut(name, verdict.reason());
+                entries.remove(name);
+            } else if (ConfigArchive.isDump(name, content)) {
+                leaveOut(name, "a database dump; import it on its own");
+                entries.remove(name);
+                dumps.add(content);
+            }
+        });
+        return dumps;
+    }
+
+    /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
+    private List<ConfigArchive.Item> items(String commonGroup, boolean hasDefaultGroup) {
         byte[] metadata = entries.remove(ConfigArchive.METADATA);
         Map<String, String> apps = apps(entries.remove(ConfigArchive.APPS));
         Map<String, ConfigAttributes.Patch> listed =
@@ -87,59 +144,45 @@ final class ArchiveReader {
         entries.forEach((name, content) -> {
             String[] parts = name.split("/", -1);
             ConfigAttributes.Patch attributes = listed == null ? ConfigAttributes.Patch.NONE : listed.remove(name);
-            if (parts.length != 2 && commonGroup.isEmpty()) {
+            if (commonGroup.isEmpty() && parts.length != 2 && !(parts.length == 1 && hasDefaultGroup)) {
                 leaveOut(name, "not group/dataId");
-            } else if (listed == null
-                    && !commonGroup.isEmpty()
-                    && HIDDEN_OR_README.matcher(name).find()) {
-                leaveOut(name, "not a configuration");
             } else if (attributes == null) {
                 leaveOut(name, ConfigArchive.LeftOut.NOT_LISTED);
             } else {
-                items.add(item(name, parts[0], parts[parts.length - 1], content, attributes, apps));
+                String group = parts.length == 1 ? ServiceName.DEFAULT_GROUP : parts[0];
+                String dataId = parts[parts.length - 1];
+                String app = apps.getOrDefault(ConfigArchive.appKey(group, dataId), attributes.app());
+                items.add(item(name, commonGroup.isEmpty() ? group : commonGroup, dataId, content, attributes, app));
             }
         });
         if (listed != null) {
             listed.keySet().forEach(name -> leaveOut(name, ConfigArchive.LeftOut.ONLY_LISTED));
         }
+        return items;
+    }
+
+    private ConfigArchive.Content content(List<ConfigArchive.Item> items, List<String> warnings) {
         if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
                     "a zip file with entries group/dataId, or an import with a group for all files");
         }
-        return new ConfigArchive.Content(items, leftOut);
+        return new ConfigArchive.Content(items, leftOut, warnings);
     }
 
-    /** People pack the folder of an export, not what it contains. */
-    private void removeOuterFolder() {
-        String first = entries.keySet().stream().findFirst().orElse("");
-        String folder = first.substring(0, first.indexOf('/') + 1);
-        boolean isOuter = !folder.isEmpty()
-                && entries.keySet().stream().allMatch(name -> name.startsWith(folder))
-                && (entries.containsKey(folder + ConfigArchive.METADATA)
-                        || entries.containsKey(folder + ConfigArchive.APPS)
-                        || entries.keySet().stream().allMatch(name -> name.indexOf('/', folder.length()) > 0));
-        if (isOuter) {
-            Map<String, byte[]> inner = new LinkedHashMap<>(entries);
-            entries.clear();
-            inner.forEach((name, content) -> entries.put(name.substring(folder.length()), content));
-        }
-    }
-
-    private ConfigArchive.Item item(
+    private static ConfigArchive.Item item(
             String name,
             String group,
             String dataId,
             byte[] content,
             ConfigAttributes.Patch given,
-            Map<String, String> apps) {
+            @Nullable String app) {
         if (text(name, content).isBlank()) {
             throw invalid(name + " is blank", "a content");
         }
         String type = given.type() == null ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(given.type());
-        String app = apps.getOrDefault(ConfigArchive.appKey(group, dataId), given.app());
         return new ConfigArchive.Item(
-                commonGroup.isEmpty() ? group : commonGroup,
+                group,
                 dataId,
                 content,
                 new ConfigAttributes.Patch(

@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ public final class ConfigArchive {
     static final String APPS = ".meta.yml";
 
     static final int MAX_ENTRIES = 10_000;
+
+    private static final Pattern ROWS = Pattern.compile(
+            "(?i)\\b(?:into|copy)\\s++(?:[\\w`\"-]{1,130}+\\.)?[`\"]?" + DumpRows.TABLE + "[`\"]?[\\s(]");
 
     private static final byte[] NOTHING = {};
 
@@ -77,21 +82,22 @@ public final class ConfigArchive {
      * @throws RegistryException with INVALID_ARGUMENT if it is damaged or too long, or if a configuration is no text
      */
     public static Content read(byte[] archive) {
-        return new ArchiveReader(archive, "").content();
+        return new ArchiveReader(archive).asExport();
     }
 
-    /** The same for a file that may also be a dump of MySQL or PostgreSQL. */
+    /** The same for a file that may also be a packed directory, or a dump of MySQL or PostgreSQL. */
     public static Content read(byte[] file, Target target) {
         if (!target.group().isEmpty()) {
             ConfigRules.group(target.group());
         }
-        if (!ZipEntries.isZip(file)) {
-            return new DumpReader(target).read(file);
-        }
-        if (!target.sourceNamespace().isEmpty()) {
-            throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
-        }
-        return new ArchiveReader(file, target.group()).content();
+        return ZipEntries.isZip(file) ? new ArchiveReader(file).asFiles(target) : new DumpReader(target).read(file);
+    }
+
+    /** Whether a file among others is a dump of Nacos's database, and no configuration. */
+    public static boolean isDump(String name, byte[] content) {
+        return name.toLowerCase(Locale.ROOT).endsWith(".sql")
+                && ROWS.matcher(new String(content, StandardCharsets.ISO_8859_1))
+                        .find();
     }
 
     /** The rejection of a file. */
@@ -117,7 +123,7 @@ public final class ConfigArchive {
         List<Item> written = new ArrayList<>();
         try (ZipOutputStream zip = new ZipOutputStream(archive, StandardCharsets.UTF_8)) {
             for (Item item : items) {
-                put(zip, item.group() + '/' + item.dataId(), item.content());
+                put(zip, EntryPaths.of(item.group(), item.dataId()), item.content());
                 written.add(new Item(item.group(), item.dataId(), NOTHING, item.attributes()));
                 if (archive.size() > maxBytes) {
                     throw RegistryException.exhausted("bytes of an archive", maxBytes, "export one group at a time");

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
@@ -22,6 +23,8 @@ final class ZipEntries {
     private static final int HEADER = 0x04034b50;
     private static final int DESCRIPTOR = 0x08074b50;
     private static final int DIRECTORY = 0x02014b50;
+    private static final int END = 0x06054b50;
+    private static final int END_BYTES = 22;
     private static final int HEADER_BYTES = 30;
     private static final int IS_ENCRYPTED = 1;
     private static final int HAS_DESCRIPTOR = 1 << 3;
@@ -42,6 +45,12 @@ final class ZipEntries {
 
     static boolean isZip(byte[] file) {
         return file.length > 1 && file[0] == 'P' && file[1] == 'K';
+    }
+
+    /** Whether the file ends with a comment that has the length of a commit's id, as git archive writes it. */
+    boolean hasCommitAsComment() {
+        return IntStream.of(40, 64)
+                .anyMatch(length -> bytes.length >= END_BYTES + length && has(bytes.length - length - END_BYTES, END));
     }
 
     boolean hasNext() {

@@ -31,7 +31,8 @@ class ConfigDirectoryTest {
             write(name, "1");
         }
         assertThat(read("")).containsExactly("DEFAULT_GROUP/a=1", "PAY/b=1");
-        assertThat(ConfigDirectory.read(folder, "").leftOut()).hasSize(2);
+        assertThat(ConfigDirectory.read(folder, "", ConfigDirectory.Choice.NONE).leftOut())
+                .hasSize(2);
         write("x/y/c", "1");
         assertThatThrownBy(() -> read("")).hasMessageContaining("too deep");
         assertThat(read("G")).containsExactly("G/a=1", "G/b=1", "G/c=1");
@@ -67,6 +68,8 @@ class ConfigDirectoryTest {
         write("a", "1");
         rejects(write("b", "\uFEFF\n"), "b is blank");
         rejects(write("b copy", "1"), "b copy");
+        rejects(write(".rosterignore", "[ab]"), ".rosterignore, line 1");
+        rejects(Files.writeString(folder.resolve(".rosterignore"), "a", StandardCharsets.UTF_16), "UTF-8");
         rejects(write("b", "1".repeat(10 << 20)), "too large");
         rejects(Files.writeString(folder.resolve("b"), "é", StandardCharsets.ISO_8859_1), "UTF-8");
         rejects(Files.writeString(folder.resolve("b"), "a=1", StandardCharsets.UTF_16LE), "UTF-8");
@@ -78,7 +81,7 @@ class ConfigDirectoryTest {
     }
 
     private Stream<String> read(String group) throws IOException {
-        return ConfigDirectory.read(folder, group).entries().stream()
+        return ConfigDirectory.read(folder, group, ConfigDirectory.Choice.NONE).entries().stream()
                 .map(each -> each.group() + '/' + each.dataId() + '=' + each.content());
     }
 
