@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.roster.server.files.FileSlices;
 import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
@@ -250,7 +251,7 @@ public final class ContentStore implements AutoCloseable {
 
     /** The first bytes of a file, or null if it cannot be read. A damaged file may be larger than the heap. */
     private static byte @Nullable [] bytes(Path file, int length) {
-        try (InputStream input = Files.newInputStream(file)) {
+        try (InputStream input = FileSlices.open(file)) {
             byte[] content = new byte[length];
             return input.readNBytes(content, 0, length) == length ? content : null;
         } catch (IOException unreadable) {

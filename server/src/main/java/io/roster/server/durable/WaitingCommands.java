@@ -34,7 +34,10 @@ final class WaitingCommands {
     /** Commands that wait for the disk. Ratis accepts 4,096 and refuses further ones without saying why. */
     private static final int MAX_WAITING = 4_000;
 
-    private static final long MAX_WAITING_BYTES = 48L << 20;
+    /** A command stays in memory even if its caller has left, and with that the budget of requests. */
+    private static final long MAX_WAITING_BYTES = Math.max(
+            CommandLog.MAX_COMMAND_BYTES,
+            Math.min(48L << 20, Runtime.getRuntime().maxMemory() / 12));
 
     /** How long a change that was written may take to become visible on this server. */
     private static final long VISIBLE_TIMEOUT_MS = 5_000;

@@ -3,7 +3,6 @@
 package io.roster.server.files;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -69,10 +68,7 @@ public final class PrivateFiles {
     public static void write(Path file, byte[] content, OpenOption... more) throws IOException {
         try (FileChannel channel = open(file, more)) {
             channel.truncate(0);
-            ByteBuffer rest = ByteBuffer.wrap(content);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
+            FileSlices.write(channel, content, 0, content.length);
         }
     }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.files.FileSlices;
 import io.roster.server.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -91,7 +92,7 @@ public class RecordFile {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                out.write(bytes, offset, length);
+                FileSlices.write(channel, bytes, offset, length);
                 unforced += length;
                 if (unforced > FORCED_BYTES) {
                     channel.force(false);
@@ -217,6 +218,6 @@ public class RecordFile {
     }
 
     private InputStream open() throws IOException {
-        return new BufferedInputStream(Files.newInputStream(path), BUFFER);
+        return new BufferedInputStream(FileSlices.open(path), BUFFER);
     }
 }

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
+import io.roster.server.files.FileSlices;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class LogSegment {
     }
 
     private static LogSegment read(Path file, boolean keepsEntries) throws IOException {
-        LogSegment segment = new LogSegment(file, Files.readAllBytes(file), keepsEntries);
+        LogSegment segment = new LogSegment(file, FileSlices.readAll(file), keepsEntries);
         segment.scan();
         return segment;
     }

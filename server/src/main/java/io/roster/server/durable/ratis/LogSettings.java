@@ -18,6 +18,10 @@ final class LogSettings {
 
     private static final String SEGMENT_SIZE = "8MB";
 
+    /** For entries that a member may still need; older ones are read from their files. Ratis would keep 200 MB. */
+    private static final long CACHE_BYTES =
+            Math.min(200 << 20, Runtime.getRuntime().maxMemory() / 16);
+
     /** Space that is filled with zeros in advance, so that most writes do not change the length of the file. */
     private static final String PREALLOCATED = "256KB";
 
@@ -53,6 +57,7 @@ final class LogSettings {
         RaftConfigKeys.Rpc.setType(properties, new GroupRpc.Type());
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_SIZE));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(CACHE_BYTES));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART));
