@@ -99,11 +99,11 @@ public final class OutOfMemoryExit extends TurboFilter implements Thread.Uncaugh
 
     /**
      * Whether only the memory for the buffers of connections is used up, which is no part of the heap. Netty closes the
-     * connection that has asked for a buffer, and the others go on.
+     * connection that has asked for a buffer, and the others go on. The JDK and Netty each have their own words for it.
      */
     private static boolean isAboutBuffers(Throwable failure) {
         String message = failure.getMessage();
-        return message != null && message.contains("direct buffer memory");
+        return message != null && (message.contains("direct buffer memory") || message.contains("of direct memory"));
     }
 
     /** Writes a line to standard error and ends the process at once. Everything it needs exists before. */

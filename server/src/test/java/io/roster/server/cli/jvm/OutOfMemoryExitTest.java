@@ -88,6 +88,11 @@ class OutOfMemoryExitTest {
         Throwable failure = catchThrowable(() -> ByteBuffer.allocateDirect(Integer.MAX_VALUE));
         assertThat(failure).isInstanceOf(OutOfMemoryError.class);
         watching.uncaughtException(new Thread("reader"), new IllegalStateException(failure));
+        // Netty counts direct memory itself on newer JDKs.
+        watching.uncaughtException(
+                new Thread("reader"),
+                new OutOfMemoryError(
+                        "failed to allocate 2097152 byte(s) of direct memory (used: 67108864, max: 67108864)"));
         assertThat(hasEnded).isFalse();
         watching.uncaughtException(new Thread("reader"), new OutOfMemoryError("Java heap space"));
         assertThat(hasEnded).isTrue();
