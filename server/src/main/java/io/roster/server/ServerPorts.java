@@ -15,6 +15,7 @@ import io.roster.server.settings.ResourceLimits;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import io.roster.server.text.Sentence;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PlainTextClients;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.UnreadResponses;
@@ -52,12 +53,21 @@ final class ServerPorts {
         this.config = base.config();
         ResourceLimits limits = config.resourceLimits();
         UnreadResponses unread = limits.unreadResponses();
+        PartialMessageBudget requests = limits.partialMessages(unread);
         PlainTextClients plainText = new PlainTextClients();
         PlainTextClients allowed = config.isOn(Setting.ALLOW_PLAIN_TEXT) ? plainText : null;
         PortConfig mainPort = new PortConfig(
-                address(config.port()), base.tls(), allowed, limits.mainPort(unread), config.trustedProxies());
+                address(config.port()),
+                base.tls(),
+                allowed,
+                limits.mainPort(requests, unread),
+                config.trustedProxies());
         PortConfig grpcPort = new PortConfig(
-                address(config.grpcPort()), base.tls(), allowed, limits.grpcPort(unread), config.trustedProxies());
+                address(config.grpcPort()),
+                base.tls(),
+                allowed,
+                limits.grpcPort(requests, unread),
+                config.trustedProxies());
         info = new ServerInfo(
                 new ServerIdentity(UUID.randomUUID().toString(), ServerVersion.text()),
                 limits.shownIn(config.shown()),

@@ -175,7 +175,8 @@ class PartialMessageTest {
             partial.add(ask("Content-Length: " + (BEGUN + 1), "x".repeat(BEGUN)));
         } while (!answerToCompleteRequest().startsWith("HTTP/1.1 503"));
         try (Socket inChunks = ask(
-                        "Transfer-Encoding: chunked", Integer.toHexString(3 * BEGUN) + "\r\n" + "x".repeat(3 * BEGUN));
+                        "Transfer-Encoding: chunked",
+                        Integer.toHexString(BEGUN) + "\r\n" + "x".repeat(BEGUN) + "\r\n0\r\n\r\n");
                 Socket small = ask("Content-Length: 23", "ip=10.0.0.1&port=1&x=234");
                 Socket smallInChunks =
                         ask("Transfer-Encoding: chunked", "18\r\nip=10.0.0.1&port=1&x=234\r\n0\r\n\r\n")) {
@@ -195,7 +196,9 @@ class PartialMessageTest {
     void theRestOfARefusedBodyIsIgnoredSoThatTheClientCanReadTheAnswer() throws Exception {
         try (Socket refused = ask("Content-Length: 1000000", "x".repeat(2 * BUDGET))) {
             assertThat(new String(refused.getInputStream().readAllBytes(), US_ASCII))
-                    .startsWith("HTTP/1.1 503");
+                    .startsWith("HTTP/1.1 413")
+                    .contains("too large", "max-partial-message-bytes")
+                    .doesNotContainIgnoringCase("Retry-After");
             for (int i = 0; i < 10; i++) {
                 refused.getOutputStream().write(new byte[BEGUN]);
             }
@@ -207,7 +210,7 @@ class PartialMessageTest {
         List<Socket> begun = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             begun.add(ask("Transfer-Encoding: chunked", "1\r\nx\r\n"));
-            begun.add(ask("Content-Length: 1000000", "x"));
+            begun.add(ask("Content-Length: " + BUDGET / 2, "x"));
         }
         assertThat(answerToCompleteRequest()).startsWith("HTTP/1.1 400");
         for (Socket each : begun) {

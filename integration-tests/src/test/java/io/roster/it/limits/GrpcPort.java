@@ -45,6 +45,7 @@ final class GrpcPort implements AutoCloseable {
     };
 
     private final ManagedChannel channel;
+    private volatile CallOptions options = CallOptions.DEFAULT;
 
     GrpcPort(int port) {
         this(port, NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
@@ -58,6 +59,12 @@ final class GrpcPort implements AutoCloseable {
                 .disableRetry()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
+    }
+
+    /** Compresses the messages of all further calls. */
+    GrpcPort withGzip() {
+        options = options.withCompression("gzip");
+        return this;
     }
 
     /** A call that has begun. */
@@ -105,7 +112,7 @@ final class GrpcPort implements AutoCloseable {
                         .setFullMethodName(method)
                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                         .build(),
-                CallOptions.DEFAULT.withDeadlineAfter(timeout.toSeconds(), TimeUnit.SECONDS)));
+                options.withDeadlineAfter(timeout.toSeconds(), TimeUnit.SECONDS)));
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.secret());
         started.call.start(started, headers);

@@ -18,7 +18,7 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** The real server with a heap of 256 MB and authentication, and what it has used so far. */
+/** The real server with a small heap, 256 MB by default, and authentication, and what it has used so far. */
 final class SmallServer implements AutoCloseable {
 
     static final ApiToken READER = ApiToken.random();
@@ -33,14 +33,16 @@ final class SmallServer implements AutoCloseable {
         this(users, 4);
     }
 
-    @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
     SmallServer(Path users, int compilerLevel) throws Exception {
+        this(users, "-Xms256m -XX:TieredStopAtLevel=" + compilerLevel);
+    }
+
+    @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
+    SmallServer(Path users, String jvmOptions) throws Exception {
         // This variable overrides the command line.
         process = RosterProcess.startOn(
                 port,
-                Map.of(
-                        "_JAVA_OPTIONS",
-                        "-Xms256m -XX:TieredStopAtLevel=" + compilerLevel + " -Djava.rmi.server.hostname=127.0.0.1"),
+                Map.of("_JAVA_OPTIONS", jvmOptions + " -Djava.rmi.server.hostname=127.0.0.1"),
                 "--users",
                 users.toString(),
                 "--startup-grace",
@@ -91,10 +93,17 @@ final class SmallServer implements AutoCloseable {
                 .orElseThrow(() -> new IOException("the server has stopped"));
     }
 
+    /** The last lines that the server has printed. */
+    List<String> output() {
+        List<String> all = process.output();
+        return all.subList(Math.max(0, all.size() - 10), all.size());
+    }
+
     /** The errors that the server has printed. */
     List<String> errors() {
         return process.output().stream()
-                .filter(line -> line.contains(" ERROR ") || line.contains("OutOfMemory"))
+                .filter(line ->
+                        line.contains(" ERROR ") || line.contains("OutOfMemory") || line.contains("out of memory"))
                 .toList();
     }
 

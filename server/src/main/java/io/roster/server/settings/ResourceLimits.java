@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.PartialMessageBudget;
@@ -18,7 +19,7 @@ import java.util.Map;
  * @param grpcPerAddress of these, the connections of one address
  * @param httpConnections connections of the main port
  * @param httpPerAddress of these, the connections of one address
- * @param partialMessageBytes for each port, the bytes of requests that are not answered
+ * @param partialMessageBytes the bytes of requests that are not answered
  * @param unreadBytes the bytes of responses that clients have not read
  */
 public record ResourceLimits(
@@ -33,7 +34,19 @@ public record ResourceLimits(
     private static final double FILES_OF_HTTP = 0.2;
     private static final double FILES_OF_PROBES = 0.05;
     private static final int MAX_PROBES = 4_000;
-    private static final int HEAP_PART = 4;
+    private static final int PART_OF_REQUESTS = 4;
+
+    /** The heap of a server without requests, with the entries that the Raft log keeps. */
+    private static final long OWN_BYTES = 64L << 20;
+
+    /**
+     * Responses wait in direct memory. A container with 60 % for the heap needs about 13 % for the JVM, so it has a fifth
+     * left with this part. Requests use no more direct memory, because each byte of a long one counts three times.
+     */
+    private static final int PART_OF_RESPONSES = 12;
+
+    /** Two thirds of a limit of direct memory are left to connections, the Raft log and responses that have begun. */
+    private static final int HEAP_PER_DIRECT_BYTE = 4;
 
     /** Computes the limits; a configured value of 0 stands for a share of {@code files} or {@code heapBytes}. */
     static ResourceLimits of(
@@ -53,8 +66,14 @@ public record ResourceLimits(
                 perAddress > 0 ? perAddress : half(grpc),
                 http,
                 perAddress > 0 ? perAddress : half(http),
-                maxPartialMessageBytes > 0 ? maxPartialMessageBytes : heapBytes / HEAP_PART,
-                maxUnreadBytes > 0 ? maxUnreadBytes : heapBytes / HEAP_PART);
+                maxPartialMessageBytes > 0 ? maxPartialMessageBytes : ofRequests(heapBytes),
+                maxUnreadBytes > 0 ? maxUnreadBytes : heapBytes / PART_OF_RESPONSES);
+    }
+
+    /** A quarter of the heap, but less of a small one, of which the server itself needs much. */
+    private static long ofRequests(long heapBytes) {
+        long ofSmallHeap = Math.max(heapBytes / 16, (heapBytes - OWN_BYTES) / 3);
+        return Math.min(heapBytes / PART_OF_REQUESTS, ofSmallHeap);
     }
 
     /** How many connections to instances may be open at once. */
@@ -77,16 +96,40 @@ public record ResourceLimits(
                 : Integer.MAX_VALUE;
     }
 
+    /** The heap that the limits are derived from: less than the real one if the JVM has a low limit of direct memory. */
+    static long heapBytes() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long direct = maxDirectBytes();
+        return direct > 0 && direct < heap / HEAP_PER_DIRECT_BYTE ? direct * HEAP_PER_DIRECT_BYTE : heap;
+    }
+
+    /** 0 if it is not set or not known. */
+    private static long maxDirectBytes() {
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return jvm == null
+                    ? 0
+                    : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+        } catch (IllegalArgumentException otherJvm) {
+            return 0;
+        }
+    }
+
+    /** A new limit for the requests that are not answered; all ports share it. */
+    public PartialMessageBudget partialMessages(UnreadResponses unread) {
+        return new PartialMessageBudget(partialMessageBytes, unread);
+    }
+
     /** A new limit for the responses that clients have not read; all ports share it. */
     public UnreadResponses unreadResponses() {
         return new UnreadResponses(unreadBytes, System::nanoTime);
     }
 
     /** New limits for the gRPC port; no connection is counted yet. */
-    public PortLimits grpcPort(UnreadResponses unread) {
+    public PortLimits grpcPort(PartialMessageBudget requests, UnreadResponses unread) {
         return new PortLimits(
                 new ConnectionLimit(Setting.MAX_CONNECTIONS.key(), grpcConnections, grpcPerAddress, System::nanoTime),
-                new PartialMessageBudget(partialMessageBytes),
+                requests,
                 unread);
     }
 
@@ -94,11 +137,11 @@ public record ResourceLimits(
      * New limits for the main port; no connection is counted yet. They only bound the connections of one address: the
      * port stops accepting at the total maximum, so further connections wait and are not closed.
      */
-    public PortLimits mainPort(UnreadResponses unread) {
+    public PortLimits mainPort(PartialMessageBudget requests, UnreadResponses unread) {
         return new PortLimits(
                 new ConnectionLimit(
                         Setting.MAX_HTTP_CONNECTIONS.key(), Integer.MAX_VALUE, httpPerAddress, System::nanoTime),
-                new PartialMessageBudget(partialMessageBytes),
+                requests,
                 unread);
     }
 

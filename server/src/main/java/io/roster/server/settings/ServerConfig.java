@@ -347,7 +347,7 @@ public final class ServerConfig {
 
     /** The limits of the ports on this machine. */
     public ResourceLimits resourceLimits() {
-        return resourceLimits(ResourceLimits.openFiles(), Runtime.getRuntime().maxMemory());
+        return resourceLimits(ResourceLimits.openFiles(), ResourceLimits.heapBytes());
     }
 
     /**

@@ -338,16 +338,16 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of each port for requests, from their first bytes until they are answered; "
+            "Maximum memory for requests on all ports, from their first bytes until they are answered; "
                     + "a call that needs more is rejected. Requests that need more than 128 KiB leave a quarter "
-                    + "of it to others. 0: a quarter of the heap.",
+                    + "of it to others. 0: a quarter of the heap; less if the heap is below 256 MiB.",
             "max-unfinished-bytes"),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of large responses that clients have not read; one connection gets a "
-                    + "quarter of it. 0: a quarter of the heap."),
+                    + "quarter of it. Large requests use up to three quarters of it, too. 0: a twelfth of the heap."),
     MAX_QUEUED_COMMANDS(
             Group.CONNECTION_LIMITS,
             "100000",

@@ -6,9 +6,13 @@ import io.roster.server.outcome.RegistryException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory for requests on all connections of a port: for what has arrived of them, and for their decoded form until
- * they are answered. Small requests are always accepted, so that other clients can still register and send heartbeats
- * when the budget is used up. Long ones leave room for short ones, so that few callers cannot keep all others out.
+ * Limits the memory for requests on all ports: for what has arrived of them, and for their decoded form until they are
+ * answered. Small requests are always accepted, so that other clients can still register and send heartbeats when the
+ * budget is used up. Long ones leave room for short ones, so that few callers cannot keep all others out.
+ *
+ * <p>Long requests share their memory with {@link UnreadResponses}: the share of its limit that one side uses is missing
+ * from the limit of the other. Neither starves: responses keep the quarter that long requests leave, and one long request
+ * is always accepted.
  *
  * <p>Requests whose caller is not known yet may use only a part of it. Otherwise anybody could keep all others out. Thread:
  * any.
@@ -36,72 +40,195 @@ public final class PartialMessageBudget {
     /** Long requests leave this part of the budget to short ones. */
     private static final int SHORT_PART = 4;
 
+    /** No decoder passes more on. A longer request consists of escapes, or is rejected. */
+    private static final int MAX_DECODED_BYTES = 11 << 20;
+
+    private static final String SETTING = "max-partial-message-bytes";
     private static final long RETRY_AFTER_MS = 1_000;
 
     private final AtomicLong used = new AtomicLong();
 
-    /** The part of {@link #used} that belongs to unknown callers. */
+    /** The bytes that have arrived from unknown callers. */
     private final AtomicLong unknown = new AtomicLong();
 
     private final long maxBytes;
+    private final long maxLongBytes;
+    private final UnreadResponses responses;
+
+    /** The part of {@link #used} that belongs to long requests. Guarded by this. */
+    private long longBytes;
 
     /** Creates an unused budget. */
-    public PartialMessageBudget(long maxBytes) {
+    public PartialMessageBudget(long maxBytes, UnreadResponses responses) {
         this.maxBytes = maxBytes;
+        this.maxLongBytes = maxBytes - maxBytes / SHORT_PART;
+        this.responses = responses;
     }
 
     /**
-     * Reserves memory for the next part of a message.
-     *
-     * @param bytes the size of the part
-     * @param before the bytes that were reserved for the same message before
-     * @param isKnown whether the server knows the caller
-     * @return false if the budget is used up; then nothing was reserved
+     * The memory for a request of this length until it is answered. A long one has a content, which waits for the disk as
+     * a string, as bytes and as a command.
      */
-    public boolean reserve(long bytes, long before, boolean isKnown) {
-        boolean isSmall = before + bytes <= SMALL_BYTES;
-        boolean isShort = before + bytes <= SHORT_BYTES;
-        if (used.addAndGet(bytes) > (isShort ? maxBytes : maxBytes - maxBytes / SHORT_PART) && !isSmall) {
-            used.addAndGet(-bytes);
-            return false;
+    private static long memoryFor(long length) {
+        if (length <= SMALL_BYTES) {
+            return length;
         }
-        int maxUnknown = isShort ? UNKNOWN_BYTES + SHORT_UNKNOWN_BYTES : UNKNOWN_BYTES;
-        if (!isKnown && unknown.addAndGet(bytes) > maxUnknown && !isSmall) {
-            release(bytes, bytes);
-            return false;
-        }
-        return true;
+        return length <= PUBLIC_BYTES ? 2 * length : length + 2 * Math.min(length, MAX_DECODED_BYTES);
     }
 
     /**
-     * Releases memory.
+     * Checks that a request fits when it is the only one.
      *
-     * @param ofUnknown the part of it that was reserved for an unknown caller
+     * @param elementBytes see {@link Reservation#onDecoding}
+     * @throws RegistryException RESOURCE_EXHAUSTED, without a time to try again
      */
-    public void release(long bytes, long ofUnknown) {
-        used.addAndGet(-bytes);
-        if (ofUnknown > 0) {
-            unknown.addAndGet(-ofUnknown);
+    public void checkFits(long length, long elementBytes) {
+        checkMemory(memoryFor(length) + elementBytes);
+    }
+
+    private void checkMemory(long bytes) {
+        if (bytes > SMALL_BYTES && bytes > (bytes <= SHORT_BYTES ? maxBytes : maxLongBytes)) {
+            throw RegistryException.exhausted("the request is too large for this server: it needs more memory than "
+                    + SETTING + " (" + maxBytes + ") allows for one request. Send less, or give the server a larger"
+                    + " heap, from which the default of this setting is derived");
         }
     }
 
-    /** The caller of a request is known now: its memory no longer counts as that of unknown callers. */
-    public void becomeKnown(long bytes) {
-        unknown.addAndGet(-bytes);
-    }
-
-    /** The error if {@link #reserve} returns false. */
-    public RegistryException refusal(boolean isKnown) {
-        return RegistryException.exhausted(
-                        isKnown
-                                ? "max-partial-message-bytes: " + maxBytes + " reached; try again later"
-                                : "too many long requests without known credentials; send them in a header, or try"
-                                        + " again later")
-                .retryAfter(RETRY_AFTER_MS);
+    /** Begins to count one request. */
+    public Reservation newReservation() {
+        return new Reservation();
     }
 
     /** The reserved bytes. */
     public long usedBytes() {
         return used.get();
+    }
+
+    private boolean growShort(long from, long to) {
+        if (used.addAndGet(to - from) > maxBytes && to > SMALL_BYTES) {
+            used.addAndGet(from - to);
+            return false;
+        }
+        return true;
+    }
+
+    private synchronized boolean growLong(long from, long to) {
+        long others = longBytes - (from > SHORT_BYTES ? from : 0);
+        double ofResponses = others == 0 ? 0 : responses.usedShare() * maxBytes;
+        if (used.addAndGet(to - from) + ofResponses > maxLongBytes) {
+            used.addAndGet(from - to);
+            return false;
+        }
+        addLong(others + to - longBytes);
+        return true;
+    }
+
+    private synchronized void addLong(long bytes) {
+        longBytes += bytes;
+        responses.leaveToRequests((double) longBytes / maxBytes);
+    }
+
+    /** The memory of one request. It only grows, until it is released. Thread: any. */
+    public final class Reservation {
+
+        /** Guarded by this, like the next fields. */
+        private long reserved;
+
+        private long arrived;
+
+        /** What this request counts in {@link #unknown}. */
+        private long ofUnknown;
+
+        private Reservation() {}
+
+        /**
+         * Counts further bytes of the request. A long one of a known caller counts with its decoded form from the start:
+         * so few arrive at once, in direct memory or on the heap, and those are not rejected at their end.
+         *
+         * @throws RegistryException RESOURCE_EXHAUSTED; with a time to try again unless the request can never fit
+         */
+        public void onArrival(long bytes, boolean isKnown) {
+            long length = count(bytes, isKnown);
+            growTo(isKnown && length > PUBLIC_BYTES ? memoryFor(length) : length);
+        }
+
+        private synchronized long count(long bytes, boolean isKnown) {
+            if (!isKnown) {
+                addUnknown(bytes);
+            }
+            arrived += bytes;
+            return arrived;
+        }
+
+        private void addUnknown(long bytes) {
+            long total = ofUnknown + bytes;
+            int max = total <= SHORT_BYTES ? UNKNOWN_BYTES + SHORT_UNKNOWN_BYTES : UNKNOWN_BYTES;
+            if (unknown.addAndGet(bytes) > max && total > SMALL_BYTES) {
+                unknown.addAndGet(-bytes);
+                throw RegistryException.exhausted(
+                                "too many long requests without known credentials; send them in a header, or try"
+                                        + " again later")
+                        .retryAfter(RETRY_AFTER_MS);
+            }
+            ofUnknown = total;
+        }
+
+        /**
+         * Reserves the memory for the decoded form; see {@link #onArrival}.
+         *
+         * @param length the length of the request after decompression
+         * @param elementBytes what its many small elements need in addition
+         */
+        public void onDecoding(long length, long elementBytes) {
+            growTo(memoryFor(length) + elementBytes);
+        }
+
+        private void growTo(long bytes) {
+            if (!tryGrowTo(bytes)) {
+                if (bytes > SHORT_BYTES) {
+                    responses.closeSlowConsumersIfFull();
+                }
+                throw RegistryException.exhausted(SETTING + ": " + maxBytes + " reached; try again later")
+                        .retryAfter(RETRY_AFTER_MS);
+            }
+        }
+
+        private synchronized boolean tryGrowTo(long bytes) {
+            if (bytes <= reserved) {
+                return true;
+            }
+            checkMemory(bytes);
+            boolean hasGrown = bytes <= SHORT_BYTES ? growShort(reserved, bytes) : growLong(reserved, bytes);
+            if (hasGrown) {
+                reserved = bytes;
+            }
+            return hasGrown;
+        }
+
+        /** The caller is known now: its bytes no longer count as those of unknown callers. */
+        public synchronized void becomeKnown() {
+            if (ofUnknown > 0) {
+                unknown.addAndGet(-ofUnknown);
+                ofUnknown = 0;
+            }
+        }
+
+        /** Releases all memory. The reservation can be used again. */
+        public void release() {
+            long bytes;
+            synchronized (this) {
+                becomeKnown();
+                bytes = reserved;
+                reserved = 0;
+                arrived = 0;
+            }
+            if (bytes > 0) {
+                used.addAndGet(-bytes);
+            }
+            if (bytes > SHORT_BYTES) {
+                addLong(-bytes);
+                responses.wakeIfRoom();
+            }
+        }
     }
 }

@@ -6,7 +6,7 @@ package io.roster.server.transport;
  * The limits of a port.
  *
  * @param connections limits the number of connections
- * @param partialMessages limits the bytes of requests that are not answered
+ * @param partialMessages limits the bytes of requests that are not answered; shared by all ports
  * @param unread limits the bytes of responses that clients have not read; shared by all ports
  */
 public record PortLimits(ConnectionLimit connections, PartialMessageBudget partialMessages, UnreadResponses unread) {}

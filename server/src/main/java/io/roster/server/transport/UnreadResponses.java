@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the memory is used up, connections that have read nothing for {@value #SLOW_SECONDS} s are closed, so that
  * other clients do not wait for slow consumers.
  *
+ * <p>Long requests use the same memory; see {@link PartialMessageBudget}.
+ *
  * <p>Thread: any.
  */
 public final class UnreadResponses {
@@ -51,12 +53,16 @@ public final class UnreadResponses {
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final RejectionCounter disconnected;
 
+    /** What long requests leave of {@link #maxBytes}. */
+    private volatile long availableBytes;
+
     /**
      * @param maxBytes for all connections; one connection gets a quarter of it, but always one response
      * @param nanoTime a monotonic clock
      */
     public UnreadResponses(long maxBytes, LongSupplier nanoTime) {
         this.maxBytes = maxBytes;
+        this.availableBytes = maxBytes;
         this.nanoTime = nanoTime;
         this.searchedAt = new AtomicLong(nanoTime.getAsLong());
         this.disconnected = new RejectionCounter(log, "connections closed because of unread responses", nanoTime);
@@ -107,7 +113,24 @@ public final class UnreadResponses {
         }
     }
 
-    private void closeSlowConsumersIfFull() {
+    /** The share of the limit that responses use. */
+    double usedShare() {
+        return (double) used.get() / maxBytes;
+    }
+
+    /** Sets the share of the limit that long requests use. After lowering it, call {@link #wakeIfRoom}. */
+    void leaveToRequests(double share) {
+        availableBytes = maxBytes - (long) (share * maxBytes);
+    }
+
+    void wakeIfRoom() {
+        if (!isFull()) {
+            wake(waiting, WOKEN_AT_ONCE);
+        }
+    }
+
+    /** Called when the memory does not suffice for a response or a request. */
+    void closeSlowConsumersIfFull() {
         long now = nanoTime.getAsLong();
         long before = searchedAt.get();
         if (now - before >= SEARCH_NANOS && searchedAt.compareAndSet(before, now)) {
@@ -116,7 +139,7 @@ public final class UnreadResponses {
     }
 
     private boolean isFull() {
-        return used.get() >= maxBytes;
+        return used.get() >= availableBytes;
     }
 
     /** Wakes some tasks; each of them wakes the next one if it leaves room. */
@@ -180,7 +203,7 @@ public final class UnreadResponses {
 
         /** Counts a further part of this connection's only response, unless other responses have used up the memory. */
         public boolean tryGrow(int more) {
-            if (used.get() - bytes >= maxBytes) {
+            if (used.get() - bytes >= availableBytes) {
                 closeSlowConsumersIfFull();
                 return false;
             }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The limits of the ports, from the settings and from the resources of the process. */
@@ -17,13 +18,19 @@ class ResourceLimitsTest {
 
     @Test
     void theDefaultsDependOnTheFileLimitAndTheHeap() {
-        assertThat(defaults.resourceLimits(1_000, 4_000))
-                .isEqualTo(new ResourceLimits(700, 350, 200, 100, 1_000, 1_000));
+        assertThat(defaults.resourceLimits(1_000, 4_000)).isEqualTo(new ResourceLimits(700, 350, 200, 100, 250, 333));
         assertThat(defaults.resourceLimits(1_048_576, 4_000))
-                .isEqualTo(new ResourceLimits(734_003, 367_001, 10_000, 5_000, 1_000, 1_000));
-        assertThat(defaults.resourceLimits(1, 4_000)).isEqualTo(new ResourceLimits(1, 1, 1, 1, 1_000, 1_000));
+                .isEqualTo(new ResourceLimits(734_003, 367_001, 10_000, 5_000, 250, 333));
+        assertThat(defaults.resourceLimits(1, 4_000)).isEqualTo(new ResourceLimits(1, 1, 1, 1, 250, 333));
         assertThat(defaults.resourceLimits(Long.MAX_VALUE, 4_000).grpcConnections())
                 .isEqualTo(Integer.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64,4", "128,21", "256,64", "616,154"})
+    void requestsGetLessOfASmallHeap(long heapMib, long requestMib) {
+        assertThat(defaults.resourceLimits(1_000, heapMib << 20).partialMessageBytes() >> 20)
+                .isEqualTo(requestMib);
     }
 
     @Test
@@ -32,11 +39,11 @@ class ResourceLimitsTest {
                 .with(Setting.CONNECTIONS_PER_ADDRESS, 20)
                 .with(Setting.MAX_HTTP_CONNECTIONS, 10)
                 .with(Setting.MAX_PARTIAL_MESSAGE_BYTES, 5);
-        assertThat(configured.resourceLimits(1_000, 4_000)).isEqualTo(new ResourceLimits(30, 20, 10, 20, 5, 1_000));
+        assertThat(configured.resourceLimits(1_000, 4_000)).isEqualTo(new ResourceLimits(30, 20, 10, 20, 5, 333));
         ServerConfig moreHttp = configured.with(Setting.MAX_HTTP_CONNECTIONS, 800);
         assertThat(moreHttp.resourceLimits(1_000, 4_000).httpConnections()).isEqualTo(800);
         assertThat(moreHttp.resourceLimits(800, 4_000).httpConnections()).isEqualTo(690);
-        assertThat(configured.resourceLimits(20, 4_000)).isEqualTo(new ResourceLimits(30, 20, 4, 20, 5, 1_000));
+        assertThat(configured.resourceLimits(20, 4_000)).isEqualTo(new ResourceLimits(30, 20, 4, 20, 5, 333));
     }
 
     @Test
@@ -46,7 +53,7 @@ class ResourceLimitsTest {
                 .containsEntry("max-connections", "700")
                 .containsEntry("max-http-connections", "200")
                 .containsEntry("connections-per-address", "350 (HTTP: 100)")
-                .containsEntry("max-partial-message-bytes", "1000")
+                .containsEntry("max-partial-message-bytes", "250")
                 .containsEntry("port", "8848");
     }
 

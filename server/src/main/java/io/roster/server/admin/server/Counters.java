@@ -12,6 +12,7 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.health.probe.CheckStats;
 import io.roster.server.security.Standing;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +93,11 @@ public final class Counters {
         gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
                 .own(
                         "partial_message_bytes",
-                        ports(server, port -> port.partialMessages().usedBytes()));
+                        server.ports().stream()
+                                .map(PortLimits::partialMessages)
+                                .distinct()
+                                .mapToLong(PartialMessageBudget::usedBytes)
+                                .sum());
         gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
                 .own("config_bytes", configs.used(), "of", "configurations")
                 .own("listening_bytes", server.listening().used(), "of", "listeners");

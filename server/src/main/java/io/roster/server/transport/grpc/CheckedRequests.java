@@ -105,7 +105,7 @@ final class CheckedRequests {
                 if (bytes.length > maxBytes) {
                     return new Refused(RegistryException.exhausted(limit, maxBytes, "send a shorter message"));
                 }
-                ElementLimit.check(bytes, type.getDescriptorForType());
+                PartialMessageTracer.reserve(ElementLimit.check(bytes, type.getDescriptorForType()));
                 return type.getParserForType().parseFrom(bytes);
             } catch (RegistryException refusal) {
                 return new Refused(refusal);

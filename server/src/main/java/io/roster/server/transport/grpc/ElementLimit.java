@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.PartialMessageBudget;
 import java.io.IOException;
 
 /**
@@ -17,7 +18,10 @@ import java.io.IOException;
 public final class ElementLimit {
 
     /** A shorter message cannot contain enough elements to matter. */
-    private static final int CHECKED_FROM_BYTES = 64 << 10;
+    private static final int CHECKED_FROM_BYTES = PartialMessageBudget.SMALL_BYTES;
+
+    /** The memory of an element besides its strings. */
+    public static final int ELEMENT_BYTES = 100;
 
     /** More than ten thousand instances with ten entries of metadata each. */
     public static final int MAX_ELEMENTS = 150_000;
@@ -32,17 +36,20 @@ public final class ElementLimit {
     /**
      * Checks a message. A malformed one is not refused here, but by its parser.
      *
+     * @return the memory that its elements need when it is parsed
      * @throws RegistryException RESOURCE_EXHAUSTED if there are too many elements
      */
-    public static void check(byte[] message, Descriptor type) {
+    public static long check(byte[] message, Descriptor type) {
         if (message.length < CHECKED_FROM_BYTES) {
-            return;
+            return 0;
         }
+        ElementLimit elements = new ElementLimit();
         try {
-            new ElementLimit().count(CodedInputStream.newInstance(message), type);
+            elements.count(CodedInputStream.newInstance(message), type);
         } catch (IOException malformed) {
             // The parser reports it.
         }
+        return elements.count * ELEMENT_BYTES;
     }
 
     /** The error for more than {@link #MAX_ELEMENTS}. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
@@ -20,6 +21,8 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
     /** The time for a long message of an unknown caller: all of these share little memory. */
     private static final long UNKNOWN_MS = 30_000;
 
+    private static final Context.Key<Tracer> OF_CALL = Context.key("partial-message");
+
     private final PartialMessageBudget budget;
 
     PartialMessageTracer(PartialMessageBudget budget) {
@@ -31,19 +34,32 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         return new Tracer(budget);
     }
 
+    /**
+     * Reserves memory for the elements of the message that a marshaller is parsing on this thread.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
+     */
+    static void reserve(long bytes) {
+        Tracer call = bytes == 0 ? null : OF_CALL.get();
+        if (call != null) {
+            call.reserveDecoded(bytes);
+        }
+    }
+
     /** Counts the bytes of one call. Confined to the loop of its connection. */
     private static final class Tracer extends ServerStreamTracer {
 
         private final PartialMessageBudget budget;
+        private final PartialMessageBudget.Reservation memory;
 
         /** Null until the call has started. */
         private @Nullable GrpcConnection connection;
 
         private boolean isUnary;
-        private long reserved;
+        private boolean isClosed;
 
-        /** The part of it that is reserved for an unknown caller. */
-        private long ofUnknown;
+        /** How much of the present message has arrived. */
+        private long arrived;
 
         /** Closes the connection if a long message of an unknown caller does not arrive; null if there is none. */
         private @Nullable Future<?> timeLimit;
@@ -56,6 +72,12 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
 
         Tracer(PartialMessageBudget budget) {
             this.budget = budget;
+            this.memory = budget.newReservation();
+        }
+
+        @Override
+        public Context filterContext(Context context) {
+            return context.withValue(OF_CALL, this);
         }
 
         @Override
@@ -72,17 +94,14 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         /** An exception from here ends the call; the client receives its status. */
         @Override
         public void inboundWireSize(long bytes) {
-            reserve(bytes);
-        }
-
-        private void reserve(long bytes) {
             boolean isKnown = isKnown();
-            if (!budget.reserve(bytes, reserved, isKnown)) {
-                throw GrpcErrors.status(budget.refusal(isKnown));
+            arrived += bytes;
+            try {
+                memory.onArrival(bytes, isKnown);
+            } catch (RegistryException rejection) {
+                throw GrpcErrors.status(rejection);
             }
-            reserved += bytes;
-            ofUnknown += isKnown ? 0 : bytes;
-            if (ofUnknown > PartialMessageBudget.SMALL_BYTES && timeLimit == null && connection != null) {
+            if (!isKnown && arrived > PartialMessageBudget.SMALL_BYTES && timeLimit == null && connection != null) {
                 timeLimit = connection.closeUnlessUsed(UNKNOWN_MS);
             }
         }
@@ -123,27 +142,31 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
                         PartialMessageBudget.PUBLIC_BYTES,
                         "do not compress it");
             }
-            if (!isUnary || decoded <= PartialMessageBudget.SMALL_BYTES || !isKnown()) {
-                return;
+            try {
+                reserveDecoded(0);
+            } catch (RegistryException rejection) {
+                throw isCompressed ? rejection : GrpcErrors.status(rejection);
             }
-            if (budget.reserve(bytes, reserved, true)) {
-                reserved += bytes;
+        }
+
+        private void reserveDecoded(long elementBytes) {
+            if (isUnary && !isClosed) {
+                memory.onDecoding(decoded, elementBytes);
             } else {
-                RegistryException refusal = budget.refusal(true);
-                throw isCompressed ? refusal : GrpcErrors.status(refusal);
+                budget.checkFits(decoded, elementBytes);
             }
         }
 
         @Override
         public void streamClosed(Status status) {
+            isClosed = true;
             endTimeLimit();
             release();
         }
 
         private void release() {
-            budget.release(reserved, ofUnknown);
-            reserved = 0;
-            ofUnknown = 0;
+            memory.release();
+            arrived = 0;
         }
     }
 }

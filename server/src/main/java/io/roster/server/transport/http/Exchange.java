@@ -107,7 +107,7 @@ public final class Exchange {
                 && caller().principal().equals(Principal.ANONYMOUS)) {
             throw RequestBody.tooLong(PartialMessageBudget.PUBLIC_BYTES);
         } else if (reserved != null) {
-            reserved.decode();
+            reserved.decode(0);
         }
         boolean isForm = isForm();
         Multipart parts = Multipart.of(header("Content-Type"), whole);
@@ -116,6 +116,18 @@ public final class Exchange {
         Map.Entry<String, String> fromPath = route.parameter();
         parameters = fromPath == null ? read : read.with(fromPath.getKey(), fromPath.getValue());
         body = parts.equals(Multipart.NONE) && !isForm ? whole : parts.files().getOrDefault("file", NOTHING);
+    }
+
+    /**
+     * Reserves memory for the elements that the body is decoded to, until the request is answered.
+     *
+     * @throws HttpError if there is not enough
+     */
+    public void reserve(long bytes) {
+        RequestBody reserved = received;
+        if (reserved != null) {
+            reserved.decode(bytes);
+        }
     }
 
     /** The request is answered, or its answer is held back: it needs no more memory. */

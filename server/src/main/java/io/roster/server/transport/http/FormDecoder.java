@@ -31,6 +31,9 @@ public final class FormDecoder {
     /** Three times as many as any API here has. */
     private static final int MAX_PAIRS = 64;
 
+    /** Pairs that repeat another one are not kept, but millions of them would take half a second. */
+    private static final int MAX_READ_PAIRS = 10_000;
+
     /** Three times as long as the longest token, which may be percent-encoded. */
     private static final int MAX_SELECTED_BYTES = 12_288;
 
@@ -49,6 +52,7 @@ public final class FormDecoder {
     private final ListMultimap<String, ByteBuffer> further = ArrayListMultimap.create(0, 1);
 
     private int decodedBytes;
+    private int readPairs;
 
     /** What two different values of one parameter mean. An empty one always gives way. */
     public enum Repeated {
@@ -206,7 +210,7 @@ public final class FormDecoder {
                 case FIRST_COUNTS -> {}
             }
         }
-        if (raw.size() + further.size() > MAX_PAIRS) {
+        if (raw.size() + further.size() > MAX_PAIRS || ++readPairs > MAX_READ_PAIRS) {
             throw HttpError.invalid("too many parameters (expected: at most " + MAX_PAIRS + ")");
         }
     }

@@ -3,6 +3,7 @@
 package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.PartialMessageBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class RequestBody {
     private final RequestHandler handler;
     private final long announced;
     private final int maxBytes;
-    private final PartialMessageBudget budget;
+    private final PartialMessageBudget.Reservation memory;
 
     /** The parts before {@link #buffer}; all are full. */
     private final List<byte[]> parts = new ArrayList<>();
@@ -40,25 +41,20 @@ final class RequestBody {
     /** Null while the body is small: a small body is read before its sender is known. */
     private @Nullable Sender sender;
 
-    /** The reserved memory. Guarded by this, like the next field. */
-    private long reserved;
-
-    /** The part of it that is reserved for an unknown caller. */
-    private long ofUnknown;
-
     /**
      * @param handler knows the callers
      * @param announced the length that the client has announced, or -1
      * @param maxBytes the maximum length
-     * @throws HttpError if the announced length is too long for the caller
+     * @throws HttpError if the announced length is too long for the caller, or for the memory of the server
      */
     RequestBody(Exchange exchange, RequestHandler handler, long announced, int maxBytes, PartialMessageBudget budget) {
         this.exchange = exchange;
         this.handler = handler;
         this.announced = announced;
         this.maxBytes = maxBytes;
-        this.budget = budget;
+        this.memory = budget.newReservation();
         checkSender(announced);
+        reserve(() -> budget.checkFits(announced, 0));
     }
 
     private void checkSender(long bytes) {
@@ -110,7 +106,7 @@ final class RequestBody {
         long left = (announced < 0 ? maxBytes : announced) - length;
         long step = Math.min(left, Math.max(PartialMessageBudget.SMALL_BYTES, length));
         int size = (int) Math.min(PART_BYTES, Math.max(arrived, step));
-        reserve(size);
+        reserve(() -> memory.onArrival(size, isKnown()));
         if (length > 0) {
             parts.add(buffer);
         }
@@ -118,12 +114,14 @@ final class RequestBody {
         inBuffer = 0;
     }
 
-    private synchronized void reserve(int bytes) {
-        if (!budget.reserve(bytes, reserved, isKnown())) {
-            throw PlainApi.INSTANCE.error(budget.refusal(isKnown()));
+    private static void reserve(Runnable reservation) {
+        try {
+            reservation.run();
+        } catch (RegistryException rejection) {
+            throw rejection.retryAfterMs() > 0
+                    ? PlainApi.INSTANCE.error(rejection)
+                    : HttpError.of(413, rejection.text());
         }
-        reserved += bytes;
-        ofUnknown += isKnown() ? 0 : bytes;
     }
 
     /** What has arrived. Called once; the memory stays reserved. */
@@ -140,25 +138,19 @@ final class RequestBody {
     }
 
     /**
-     * The body may be decoded now: its caller is known, or it is short. Reserves as much memory again for the decoded form.
+     * The body may be decoded now: its caller is known, or it is short. Reserves memory for the decoded form.
      *
+     * @param elementBytes what its many small elements need, as far as that is known
      * @throws HttpError if the memory is used up
      */
-    synchronized void decode() {
-        budget.becomeKnown(ofUnknown);
-        ofUnknown = 0;
+    void decode(long elementBytes) {
+        memory.becomeKnown();
         sender = Sender.KNOWN;
-        if (length > PartialMessageBudget.SMALL_BYTES) {
-            reserve(length);
-        }
+        reserve(() -> memory.onDecoding(length, elementBytes));
     }
 
     /** Ends the reservation: the request is answered, or has ended. Calling it again has no effect. */
-    synchronized void release() {
-        if (reserved > 0) {
-            budget.release(reserved, ofUnknown);
-            reserved = 0;
-            ofUnknown = 0;
-        }
+    void release() {
+        memory.release();
     }
 }

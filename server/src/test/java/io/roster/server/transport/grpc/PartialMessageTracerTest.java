@@ -26,7 +26,7 @@ class PartialMessageTracerTest {
 
     private static final int MIB = 1 << 20;
 
-    private final PartialMessageBudget budget = new PartialMessageBudget(100 * MIB);
+    private final PartialMessageBudget budget = new PartialMessageBudget(100 * MIB, UnreadResponses.unlimited());
     private final PartialMessageTracer tracers = new PartialMessageTracer(budget);
     private Attributes connection = new GrpcConnection.Filter(
                     UnreadResponses.unlimited(), new NewConnections(), new KeepAlive(List.of()))
@@ -61,7 +61,7 @@ class PartialMessageTracerTest {
         call.inboundWireSize(MIB);
         call.inboundMessageRead(1, MIB, MIB);
         call.inboundUncompressedSize(MIB);
-        assertThat(budget.usedBytes()).isEqualTo(2 * MIB);
+        assertThat(budget.usedBytes()).isEqualTo(3 * MIB);
         call.streamClosed(Status.OK);
         assertThat(budget.usedBytes()).isZero();
     }
@@ -122,7 +122,7 @@ class PartialMessageTracerTest {
         assertThatThrownBy(() -> call.inboundUncompressedSize(1)).isInstanceOf(RegistryException.class);
         GrpcConnection.onAuthorized(connection);
         call.inboundUncompressedSize(MIB);
-        assertThat(budget.usedBytes()).isEqualTo(1_000 + MIB);
+        assertThat(budget.usedBytes()).isEqualTo(3L * (PartialMessageBudget.PUBLIC_BYTES + 1 + MIB));
         assertThatThrownBy(() -> call.inboundUncompressedSize(100 * MIB))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("max-partial-message-bytes");

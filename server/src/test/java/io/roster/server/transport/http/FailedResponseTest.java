@@ -46,7 +46,7 @@ class FailedResponseTest {
     private static String answer(HttpApi api, RequestCall call) throws IOException {
         Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> {});
         router.add("GET", "/", api, Permission.NONE, call);
-        PartialMessageBudget memory = new PartialMessageBudget(1_000);
+        PartialMessageBudget memory = new PartialMessageBudget(1_000, UnreadResponses.unlimited());
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,

@@ -15,6 +15,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.ElementLimit;
 import io.roster.server.transport.http.Exchange;
@@ -115,7 +116,7 @@ final class HttpMethod<Q, R> {
     }
 
     private void call(Exchange exchange, byte[] body, boolean isJson) {
-        Q request = request(body, isJson);
+        Q request = request(exchange, body, isJson);
         ServerCall.Listener<Q> listener = definition
                 .getServerCallHandler()
                 .startCall(
@@ -130,24 +131,29 @@ final class HttpMethod<Q, R> {
     }
 
     @SuppressWarnings("unchecked") // The prototype of the method's own marshaller has this type.
-    private Q request(byte[] body, boolean isJson) {
+    private Q request(Exchange exchange, byte[] body, boolean isJson) {
         int maxBytes = requestType instanceof DrainAllRequest ? MAX_DRAIN_BYTES : MAX_REQUEST_BYTES;
         if (body.length > maxBytes && contents.isEmpty()) {
             throw RegistryException.exhausted("bytes of a message", maxBytes, "send less");
         }
         try {
             if (!isJson) {
-                ElementLimit.check(body, schema.getInputType());
+                exchange.reserve(ElementLimit.check(body, schema.getInputType()));
                 return (Q) requestType.getParserForType().parseFrom(body);
             }
             Message.Builder message = requestType.newBuilderForType();
             if (body.length > MAX_REQUEST_BYTES) {
-                LargeJson.check(body, contents);
+                exchange.reserve(LargeJson.check(body, contents));
             }
             if (body.length > 0) {
                 merge(body, message);
             }
-            return (Q) message.build();
+            Message request = message.build();
+            if (body.length > PartialMessageBudget.SMALL_BYTES && body.length <= MAX_REQUEST_BYTES) {
+                // Its tree was small, but many such messages can wait at once.
+                exchange.reserve(ElementLimit.check(request.toByteArray(), schema.getInputType()));
+            }
+            return (Q) request;
         } catch (InvalidProtocolBufferException malformed) {
             throw RegistryException.invalid(
                     "message",

@@ -70,11 +70,14 @@ final class LargeJson {
      *
      * @param json in UTF-8
      * @param contents see {@link #contentsOf(Descriptor)}
+     * @return the memory that its elements need while it is parsed: in the tree and in the message
      * @throws RegistryException RESOURCE_EXHAUSTED if it has too many elements; INVALID_ARGUMENT if its values are too large, or if
      *     it has comments or stray quotes, which the parser would accept and which could hide elements
      */
-    static void check(byte[] json, Set<List<String>> contents) {
-        new LargeJson(json, contents).scan();
+    static long check(byte[] json, Set<List<String>> contents) {
+        LargeJson message = new LargeJson(json, contents);
+        message.scan();
+        return 2L * ElementLimit.ELEMENT_BYTES * message.elements;
     }
 
     private void scan() {

@@ -70,7 +70,7 @@ public final class NacosHttpProvider implements WireProvider {
         api.addRoutes(router);
         PortLimits limits = new PortLimits(
                 new ConnectionLimit("port", 10, 10, System::nanoTime),
-                new PartialMessageBudget(100_000),
+                new PartialMessageBudget(100_000, UnreadResponses.unlimited()),
                 UnreadResponses.unlimited());
         try {
             HttpEndpoint http = HttpEndpoint.open(

@@ -47,7 +47,7 @@ class ReadinessTest {
                 null,
                 new PortLimits(
                         new ConnectionLimit("port", 10, 10, System::nanoTime),
-                        new PartialMessageBudget(1_000),
+                        new PartialMessageBudget(1_000, UnreadResponses.unlimited()),
                         UnreadResponses.unlimited()));
         HttpLimits limits = new HttpLimits(8_192, 1_000, 10_000, CorsOrigins.NONE);
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);

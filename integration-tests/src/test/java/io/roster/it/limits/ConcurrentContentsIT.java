@@ -1,0 +1,168 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.limits;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.roster.it.ExternalProgram;
+import io.roster.it.RosterProcess;
+import io.roster.it.ServerProgram;
+import io.roster.it.Timeouts;
+import io.roster.it.limits.Decoders.Decoder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Many clients write and read large contents at once, on all protocols. */
+@Tag("limits")
+class ConcurrentContentsIT {
+
+    private static final int LARGE = 10_000_000;
+    private static final int ROUNDS = 4;
+    private static final int CLIENTS_PER_DECODER = 3;
+
+    private final AtomicInteger version = new AtomicInteger();
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theDefaultPodOfTheChartKeepsAFifthOfItsMemoryFree(@TempDir Path home) throws Exception {
+        Files.copy(Path.of("../server/src/main/scripts/roster"), home.resolve("roster"));
+        Files.createSymbolicLink(home.resolve("roster-server.jar"), ServerProgram.JAR);
+        HttpPort http = new HttpPort(RosterProcess.freePorts());
+        AtomicLong peakMib = new AtomicLong();
+        ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+        try (ExternalProgram server = ExternalProgram.start(List.of(
+                "env",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "JAVA_OPTS=-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
+                "sh",
+                home.resolve("roster").toString(),
+                "server",
+                "--bind=127.0.0.1",
+                "--port=" + http.port(),
+                "--data-dir=" + home.resolve("data"),
+                "--users=" + SmallServer.users(home),
+                "--startup-grace=0",
+                "--checked-networks=127.0.0.0/8"))) {
+            await().atMost(Timeouts.PROCESS).until(() -> server.hasPrinted(line -> line.contains(" serves on ")));
+            var sampling = sampler.scheduleWithFixedDelay(
+                    () -> peakMib.accumulateAndGet(anonymousMib(server.pid()), Math::max),
+                    0,
+                    10,
+                    TimeUnit.MILLISECONDS);
+
+            writeAndRead(http, LARGE);
+
+            assertThat(sampling.isDone()).as("the sampling has failed").isFalse();
+            System.out.println("peak of anonymous memory: " + peakMib + " MiB");
+            assertThat(peakMib.get()).isLessThanOrEqualTo(1_024 * 4 / 5);
+        } finally {
+            sampler.shutdownNow();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Xmx256m,10000000", "-Xmx128m,5000000", "-Xmx512m -XX:MaxDirectMemorySize=64m,10000000"})
+    void aSmallServerTakesItsLargestContentsInTurns(String memory, int bytes, @TempDir Path folder) throws Exception {
+        try (SmallServer server = new SmallServer(SmallServer.users(folder), memory)) {
+            writeAndRead(server.http(), bytes);
+
+            assertThat(server.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    void aServerOf128MibRejectsWhatItCannotHold(@TempDir Path folder) throws Exception {
+        try (SmallServer server = new SmallServer(SmallServer.users(folder), "-Xmx128m");
+                Decoders clients = new Decoders(server.http())) {
+            for (Decoder decoder : Decoder.values()) {
+                awaitIdle(server.http());
+
+                assertThat(clients.publish(decoder, "large", content(LARGE)).text())
+                        .as("%s", decoder)
+                        .contains("too large", "max-partial-message-bytes")
+                        .doesNotContain("try again");
+            }
+            server.http().createData();
+            assertThat(server.errors()).isEmpty();
+        }
+    }
+
+    private void writeAndRead(HttpPort http, int bytes) throws Exception {
+        try (Decoders clients = new Decoders(http)) {
+            List<Callable<Response>> requests = new ArrayList<>();
+            for (Decoder decoder : Decoder.values()) {
+                String dataId = decoder.name();
+                awaitIdle(http);
+                Response alone = clients.publish(decoder, dataId, content(bytes));
+                assertThat(alone.kind()).as("%s: %s", decoder, alone).isEqualTo(Response.Kind.ACCEPTED);
+                for (int i = 0; i < CLIENTS_PER_DECODER; i++) {
+                    requests.add(() -> clients.publish(decoder, dataId, content(bytes)));
+                    requests.add(() -> clients.read(decoder, dataId));
+                }
+            }
+            for (int round = 0; round < ROUNDS; round++) {
+                assertThat(AtOnce.send(requests))
+                        .anyMatch(response -> response.kind() == Response.Kind.ACCEPTED)
+                        .filteredOn(response -> response.kind() != Response.Kind.ACCEPTED)
+                        .allSatisfy(response -> assertThat(response.text()).contains("try again"));
+            }
+            awaitIdle(http);
+            http.createData();
+        }
+    }
+
+    /** One letter outside of Latin-1 doubles the size of a string. */
+    private ByteString content(int bytes) {
+        return copyFromUtf8("限" + version.incrementAndGet()).concat(Filler.COMMAS.of(bytes));
+    }
+
+    /** Waits until no request and no response holds memory. */
+    private static void awaitIdle(HttpPort http) {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + "/metrics"))
+                .header("Authorization", "Bearer " + SmallServer.OPERATOR.secret())
+                .build();
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(client.send(metrics, HttpResponse.BodyHandlers.ofString())
+                                .body()
+                                .lines())
+                        .contains("roster_partial_message_bytes 0.0", "roster_unread_bytes 0.0"));
+    }
+
+    private static long anonymousMib(long pid) {
+        try {
+            return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
+                    .filter(line -> line.startsWith("RssAnon:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException ended) {
+            throw new UncheckedIOException(ended);
+        }
+    }
+}
