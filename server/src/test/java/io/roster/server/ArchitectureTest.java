@@ -2,15 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +38,46 @@ class ArchitectureTest {
             List.of(".durable..", ".storage", ".snapshot"),
             List.of(".transport..", ".security.."),
             List.of(".core..", ".client", ".push", ".health..", ".config.."),
-            List.of(".loop", ".files", ".outcome", ".text"));
+            List.of(".loop", ".files", ".outcome", ".text", ".work"));
+
+    /** The methods with which libraries start to parse or expand bytes. */
+    private static final Pattern PARSERS = Pattern.compile(String.join(
+            "|",
+            "org\\.snakeyaml\\.engine\\.v2\\.(api|parser|scanner|composer)\\.",
+            "com\\.fasterxml\\.jackson\\.dataformat\\.",
+            "com\\.fasterxml\\.jackson\\.[\\w.]+\\.(create\\w*Parser|readTree|readValue|reader)",
+            "com\\.google\\.gson\\.",
+            "com\\.google\\.protobuf\\.util\\.JsonFormat\\$Parser",
+            "com\\.nimbusds\\.[\\w.]+\\.parse\\(",
+            "com\\.github\\.difflib\\.",
+            "org\\.xbill\\.DNS\\.Message\\.<init>\\((\\[B|java\\.nio)",
+            "javax\\.xml\\.",
+            "java\\.util\\.zip\\.(Inflater|GZIPInputStream|ZipInputStream|ZipFile)"));
+
+    /** Commands are left out, because they run in their user's process. */
+    private static final List<String> CALLERS_OF_PARSERS = List.of(
+            // Contents and archives: within a Work.
+            "config.ConfigSyntax",
+            "config.YamlEvents",
+            "config.archive.ArchiveWriter",
+            "config.archive.ZipEntries",
+            "config.secret.SealedValue",
+            // Requests: their decoded form is reserved from the port's budget.
+            "protocol.nacos.model.JsonReader",
+            "protocol.roster.http.HttpMethod",
+            // Messages and tokens of some kilobytes at most.
+            "protocol.dns.DnsQuery",
+            "security.LoginTokens",
+            "security.oidc.IssuedToken",
+            // The operator's files, and responses of servers that the operator has named.
+            "migration.nacos.NacosHttp",
+            "security.IssuerEntry",
+            "security.UsersEditor",
+            "security.UsersFile",
+            "security.audit.AuditLines",
+            "security.oidc.Endpoints",
+            "security.oidc.IssuerKeys",
+            "security.oidc.LoginFlows");
 
     private static final JavaClasses SERVER = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -110,6 +155,20 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
                 .check(SERVER);
+    }
+
+    /** A new parser must be listed, and so somebody must think about what bounds its cost. */
+    @Test
+    void onlyListedClassesCallParsers() {
+        Set<String> callers = new TreeSet<>();
+        for (JavaClass each : SERVER.that(resideOutsideOfPackage(ROOT + ".cli.."))) {
+            if (each.getCodeUnitAccessesFromSelf().stream()
+                    .anyMatch(call ->
+                            PARSERS.matcher(call.getTarget().getFullName()).lookingAt())) {
+                callers.add(each.getName().substring(ROOT.length() + 1).replaceFirst("\\$.*", ""));
+            }
+        }
+        assertThat(callers).containsExactlyInAnyOrderElementsOf(CALLERS_OF_PARSERS);
     }
 
     @Test

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -161,23 +160,16 @@ public final class ConfigSyntax {
 
     private static @Nullable Sentence yaml(YamlEvents events, Consumer<Sentence> warnings) {
         YamlStructure structure = new YamlStructure(warnings);
-        Supplier<Boolean> step = () -> checkNext(events, structure);
+        Runnable step = () -> structure.check(events.next());
         try {
-            while (Work.run(step)) {
+            while (events.hasNext()) {
+                Work.execute(step);
                 Work.check();
             }
             return null;
         } catch (YamlEngineException mistake) {
             return problem(mistake);
         }
-    }
-
-    private static boolean checkNext(YamlEvents events, YamlStructure structure) {
-        if (!events.hasNext()) {
-            return false;
-        }
-        structure.check(events.next());
-        return true;
     }
 
     /** Describes a mistake in YAML. */

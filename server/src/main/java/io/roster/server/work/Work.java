@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link #run} within another one is a step of the same work. Its time adds to that of the work, but its memory
  * counts only until it returns. So a streaming parser that takes a step for each part can read any length. Whatever
- * outlives a step needs a fixed limit of its own.
+ * outlives a step needs a fixed limit of its own, or is counted with {@link #keep}.
  *
  * <p>Thread: any but an event loop, because a large work waits for its turn.
  */
@@ -58,10 +58,21 @@ public final class Work {
 
     /** The same for a task without a result. */
     public static void execute(Runnable task) {
-        run(() -> {
+        Work work = CURRENT.get();
+        if (work == null) {
+            run(() -> {
+                task.run();
+                return task;
+            });
+            return;
+        }
+        // No lambda here: it would be allocated outside the step.
+        long heldBefore = work.heldBytes();
+        try {
             task.run();
-            return task;
-        });
+        } finally {
+            work.release(heldBefore);
+        }
     }
 
     /** The same with twice the budget, for contents that are stored already. */
@@ -107,8 +118,22 @@ public final class Work {
         // The JDK tries one byte for each character, then takes two, and copies those that it has used.
         checkRoomFor((isAscii(utf8) ? 1L : 5L) * utf8.length);
         String text = current().step(() -> new String(utf8, StandardCharsets.UTF_8));
-        current().releasedBytes -= text.length() == utf8.length ? text.length() : 2L * text.length();
+        keep(text);
         return text;
+    }
+
+    /** Counts the result of a step that has ended, until the present step ends. */
+    public static void keep(long bytes) {
+        current().releasedBytes -= bytes;
+    }
+
+    /** The same for a string, which the JDK stores with one byte for each character if it can. */
+    public static void keep(String text) {
+        int bytesOfChar = 1;
+        for (int i = 0; i < text.length() && bytesOfChar == 1; i++) {
+            bytesOfChar = text.charAt(i) > 0xFF ? 2 : 1;
+        }
+        keep((long) bytesOfChar * text.length());
     }
 
     <T> T begin(Supplier<T> task) {
@@ -128,8 +153,12 @@ public final class Work {
         try {
             return task.get();
         } finally {
-            releasedBytes = allocatedBytes() - heldBefore;
+            release(heldBefore);
         }
+    }
+
+    private void release(long heldBefore) {
+        releasedBytes = allocatedBytes() - heldBefore;
     }
 
     private void checkMemory(long moreBytes) {

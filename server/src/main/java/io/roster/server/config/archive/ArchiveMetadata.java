@@ -104,6 +104,7 @@ final class ArchiveMetadata {
                     fields.put(name, value);
                 }
             }
+            fields.values().forEach(Work::keep);
             add(item, fields);
         }
     }

@@ -5,12 +5,18 @@ package io.roster.server.config.archive;
 import static io.roster.server.config.archive.ConfigArchive.invalid;
 
 import com.google.common.base.Utf8;
+import com.google.common.primitives.Bytes;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
+import io.roster.server.work.Work;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,19 +47,25 @@ final class ArchiveReader {
     ArchiveReader(byte[] archive) {
         ZipEntries zip = new ZipEntries(archive);
         isFromGit = zip.hasCommitAsComment();
-        try {
-            int left = MAX_BYTES;
-            int count = 0;
-            while (zip.hasNext()) {
-                ZipEntries.Entry entry = zip.next(left);
-                left -= entry.content().length;
-                if (left < 0) {
-                    throw invalid("more than " + MAX_BYTES + " bytes after decompression", "several smaller archives");
-                } else if (++count > 2 * ConfigArchive.MAX_ENTRIES || entries.size() == ConfigArchive.MAX_ENTRIES) {
-                    throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
-                }
-                add(entry.name(), entry.content());
+        int left = MAX_BYTES;
+        for (int count = 1; zip.hasNext(); count++) {
+            int maxBytes = left;
+            ZipEntries.Entry entry = Work.run(() -> next(zip, maxBytes));
+            Work.keep(entry.content().length + 2L * entry.name().length());
+            Work.check();
+            left -= entry.content().length;
+            if (left < 0) {
+                throw invalid("more than " + MAX_BYTES + " bytes after decompression", "several smaller archives");
+            } else if (count > 2 * ConfigArchive.MAX_ENTRIES || entries.size() == ConfigArchive.MAX_ENTRIES) {
+                throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
             }
+            Work.execute(() -> add(entry.name(), entry.content()));
+        }
+    }
+
+    private static ZipEntries.Entry next(ZipEntries zip, int maxBytes) {
+        try {
+            return zip.next(maxBytes);
         } catch (IOException damaged) {
             throw invalid(String.valueOf(damaged.getMessage()), "a zip file");
         }
@@ -121,11 +133,12 @@ final class ArchiveReader {
         FileFilter filter = new FileFilter(patterns == null ? "" : text(FileFilter.IGNORE_FILE, patterns));
         List<byte[]> dumps = new ArrayList<>();
         new LinkedHashMap<>(entries).forEach((name, content) -> {
-            FileFilter.Verdict verdict = filter.of(name, false);
+            Work.check();
+            FileFilter.Verdict verdict = Work.run(() -> filter.of(name, false));
             if (verdict != FileFilter.Verdict.CONFIGURATION) {
                 leaveOut(name, verdict.reason());
                 entries.remove(name);
-            } else if (ConfigArchive.isDump(name, content)) {
+            } else if (Work.run(() -> ConfigArchive.isDump(name, content))) {
                 leaveOut(name, "a database dump; import it on its own");
                 entries.remove(name);
                 dumps.add(content);
@@ -142,7 +155,7 @@ final class ArchiveReader {
                 metadata == null ? null : ArchiveMetadata.read(text(ConfigArchive.METADATA, metadata));
         List<ConfigArchive.Item> items = new ArrayList<>();
         entries.forEach((name, content) -> {
-            String[] parts = name.split("/", -1);
+            String[] parts = Work.run(() -> name.split("/", -1));
             ConfigAttributes.Patch attributes = listed == null ? ConfigAttributes.Patch.NONE : listed.remove(name);
             if (commonGroup.isEmpty() && parts.length != 2 && !(parts.length == 1 && hasDefaultGroup)) {
                 leaveOut(name, "not group/dataId");
@@ -177,7 +190,8 @@ final class ArchiveReader {
             byte[] content,
             ConfigAttributes.Patch given,
             @Nullable String app) {
-        if (text(name, content).isBlank()) {
+        checkIsText(name, content);
+        if (Work.run(() -> isBlank(content))) {
             throw invalid(name + " is blank", "a content");
         }
         String type = given.type() == null ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(given.type());
@@ -189,12 +203,31 @@ final class ArchiveReader {
                         type, app, given.tags(), given.description(), null, null, null, given.encryptedDataKey()));
     }
 
-    /** Clients cannot read other bytes: they would ask again without a pause. Without a byte order mark. */
-    private static String text(String name, byte[] content) {
-        String text = new String(content, StandardCharsets.UTF_8);
-        if (!Utf8.isWellFormed(content) || text.indexOf('\0') >= 0) {
+    /** Clients cannot read other bytes: they would ask again without a pause. */
+    private static void checkIsText(String name, byte[] content) {
+        if (!Utf8.isWellFormed(content) || Bytes.contains(content, (byte) 0)) {
             throw invalid(name + " is no text in UTF-8", "this file saved as UTF-8");
         }
+    }
+
+    /** It decodes only the start, since a string can need five times the memory of its bytes. */
+    private static boolean isBlank(byte[] content) {
+        try (Reader text = new InputStreamReader(new ByteArrayInputStream(content), StandardCharsets.UTF_8)) {
+            int next = text.read();
+            next = next == '\uFEFF' ? text.read() : next;
+            while (Character.isWhitespace(next)) {
+                next = text.read();
+            }
+            return next < 0;
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /** Without a byte order mark. */
+    private static String text(String name, byte[] content) {
+        checkIsText(name, content);
+        String text = Work.decode(content);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 

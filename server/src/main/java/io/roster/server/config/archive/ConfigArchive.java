@@ -6,25 +6,15 @@ import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
-import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Dump;
-import org.snakeyaml.engine.v2.api.DumpSettings;
 
 /**
  * Configurations in a zip file, in both formats of Nacos: an entry {@code group/dataId} has the content, and one more entry has the
- * attributes of all. Stateless; thread: any.
+ * attributes of all. Reading and writing are a {@link Work}. Stateless; thread: any that may work for long.
  */
 public final class ConfigArchive {
     /** The entry with the attributes. It is also the field of a refusal that is about this entry. */
@@ -37,8 +27,6 @@ public final class ConfigArchive {
 
     private static final Pattern ROWS = Pattern.compile(
             "(?i)\\b(?:into|copy)\\s++(?:[\\w`\"-]{1,130}+\\.)?[`\"]?" + DumpRows.TABLE + "[`\"]?[\\s(]");
-
-    private static final byte[] NOTHING = {};
 
     private ConfigArchive() {}
 
@@ -82,7 +70,7 @@ public final class ConfigArchive {
      * @throws RegistryException with INVALID_ARGUMENT if it is damaged or too long, or if a configuration is no text
      */
     public static Content read(byte[] archive) {
-        return new ArchiveReader(archive).asExport();
+        return Work.run(() -> new ArchiveReader(archive).asExport());
     }
 
     /** The same for a file that may also be a packed directory, or a dump of MySQL or PostgreSQL. */
@@ -90,7 +78,8 @@ public final class ConfigArchive {
         if (!target.group().isEmpty()) {
             ConfigRules.group(target.group());
         }
-        return ZipEntries.isZip(file) ? new ArchiveReader(file).asFiles(target) : new DumpReader(target).read(file);
+        return Work.run(() ->
+                ZipEntries.isZip(file) ? new ArchiveReader(file).asFiles(target) : new DumpReader(target).read(file));
     }
 
     /** Whether a file among others is a dump of Nacos's database, and no configuration. */
@@ -119,63 +108,7 @@ public final class ConfigArchive {
      * @throws RegistryException with RESOURCE_EXHAUSTED if it would be longer
      */
     public static byte[] write(Iterable<Item> items, boolean isVersion1, int maxBytes) {
-        ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        List<Item> written = new ArrayList<>();
-        try (ZipOutputStream zip = new ZipOutputStream(archive, StandardCharsets.UTF_8)) {
-            for (Item item : items) {
-                put(zip, EntryPaths.of(item.group(), item.dataId()), item.content());
-                written.add(new Item(item.group(), item.dataId(), NOTHING, item.attributes()));
-                if (archive.size() > maxBytes) {
-                    throw RegistryException.exhausted("bytes of an archive", maxBytes, "export one group at a time");
-                }
-            }
-            String metadata = isVersion1 ? apps(written) : metadata(written);
-            put(zip, isVersion1 ? APPS : METADATA, metadata.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return archive.toByteArray();
-    }
-
-    private static void put(ZipOutputStream zip, String name, byte[] content) throws IOException {
-        zip.putNextEntry(new ZipEntry(name));
-        zip.write(content);
-        zip.closeEntry();
-    }
-
-    private static String metadata(List<Item> items) {
-        List<Map<String, String>> all = new ArrayList<>();
-        for (Item item : items) {
-            Map<String, String> fields = new LinkedHashMap<>();
-            fields.put("group", item.group());
-            fields.put("dataId", item.dataId());
-            fields.put("type", text(item.attributes().type()));
-            fields.put("appName", text(item.attributes().app()));
-            fields.put("desc", text(item.attributes().description()));
-            fields.put("configTags", text(item.attributes().tags()));
-            if (!item.attributes().encryptedDataKey().isEmpty()) {
-                fields.put("encryptedDataKey", item.attributes().encryptedDataKey());
-            }
-            all.add(fields);
-        }
-        return new Dump(DumpSettings.builder().build()).dumpToString(Map.of("metadata", all));
-    }
-
-    private static String text(@Nullable String text) {
-        return text == null ? "" : text;
-    }
-
-    private static String apps(List<Item> items) {
-        StringBuilder lines = new StringBuilder();
-        for (Item item : items) {
-            if (item.attributes().app() != null && !item.attributes().app().isEmpty()) {
-                lines.append(appKey(item.group(), item.dataId()))
-                        .append('=')
-                        .append(ConfigRules.inOneLine(item.attributes().app()))
-                        .append("\r\n");
-            }
-        }
-        return lines.toString();
+        return Work.runOnStored(() -> new ArchiveWriter(maxBytes).write(items.iterator(), isVersion1));
     }
 
     static String appKey(String group, String dataId) {

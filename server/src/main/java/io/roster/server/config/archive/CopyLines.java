@@ -4,6 +4,7 @@ package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +50,7 @@ final class CopyLines {
         Map<String, String> row = new HashMap<>();
         int count = 0;
         for (boolean hasMore = true; hasMore; count++) {
+            Work.check();
             int from = position;
             String value = value();
             boolean isNull = position == from + 2 && sql.startsWith("\\N", from);
@@ -82,7 +84,7 @@ final class CopyLines {
         if (!Utf8.isWellFormed(bytes)) {
             throw invalid(column + " has another encoding", "a dump in UTF-8");
         }
-        return new String(bytes, StandardCharsets.UTF_8);
+        return Work.decode(bytes);
     }
 
     private void skipLine() {

@@ -5,6 +5,7 @@ package io.roster.server.config.archive;
 import static io.roster.server.config.archive.DumpRows.TABLE;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.work.Work;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import java.util.Set;
 
 /**
  * Runs the statements of a dump that fill Nacos's table config_info. A statement whose effect on these rows is unknown
- * here is rejected. Used once, by one thread.
+ * here is rejected. Used once, within a {@link Work}.
  */
 final class DumpStatements {
     private static final int MAX_COLUMNS = 100;
@@ -42,37 +43,51 @@ final class DumpStatements {
 
     void run() {
         DumpUpdates updates = new DumpUpdates(tokens, rows);
+        Runnable next = () -> runNext(updates);
         // Statements are also found without a semicolon before them: tools print warnings into their dumps.
         while (tokens.kind() != SqlTokens.Kind.END) {
-            if (tokens.accept("INSERT", "REPLACE")) {
-                insert();
-            } else if (tokens.accept("COPY")) {
-                copy();
-            } else if (tokens.accept("CREATE")) {
-                create();
-            } else if (tokens.accept("UPDATE")) {
-                if (table().name().equals(TABLE) && !rows.isEmpty()) {
-                    updates.apply();
-                }
-            } else if (tokens.accept("DELETE", "TRUNCATE", "DROP")) {
-                if (table().name().equals(TABLE) && !rows.isEmpty()) {
-                    throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
-                }
-            } else if (tokens.is("ROLLBACK") && !rows.isEmpty()) {
-                throw tokens.invalid("a transaction is rolled back", "a dump made after it has run");
-            } else if (tokens.accept("standard_conforming_strings")) {
-                if (tokens.accept("=", "TO")) {
-                    tokens.setEscapes(List.of("off", "false", "no", "0")
-                            .contains(tokens.text().toLowerCase(Locale.ROOT)));
-                }
-            } else if (tokens.accept("sql_mode")) {
-                setSqlMode();
-            } else {
-                tokens.take();
+            int known = rows.size();
+            Work.execute(next);
+            for (int i = known; i < rows.size(); i++) {
+                keep(rows.get(i));
             }
         }
         if (dump.hasAssumedColumns() && DumpRows.fittingMd5s(rows).isEmpty()) {
             throw ConfigArchive.invalid(UNKNOWN_COLUMNS, NAMED_COLUMNS);
+        }
+    }
+
+    private static void keep(Map<String, String> row) {
+        row.values().forEach(Work::keep);
+    }
+
+    /** Runs the statement that begins at the current token, or skips the token. */
+    private void runNext(DumpUpdates updates) {
+        if (tokens.accept("INSERT", "REPLACE")) {
+            insert();
+        } else if (tokens.accept("COPY")) {
+            copy();
+        } else if (tokens.accept("CREATE")) {
+            create();
+        } else if (tokens.accept("UPDATE")) {
+            if (table().name().equals(TABLE) && !rows.isEmpty()) {
+                updates.apply();
+            }
+        } else if (tokens.accept("DELETE", "TRUNCATE", "DROP")) {
+            if (table().name().equals(TABLE) && !rows.isEmpty()) {
+                throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
+            }
+        } else if (tokens.is("ROLLBACK") && !rows.isEmpty()) {
+            throw tokens.invalid("a transaction is rolled back", "a dump made after it has run");
+        } else if (tokens.accept("standard_conforming_strings")) {
+            if (tokens.accept("=", "TO")) {
+                tokens.setEscapes(List.of("off", "false", "no", "0")
+                        .contains(tokens.text().toLowerCase(Locale.ROOT)));
+            }
+        } else if (tokens.accept("sql_mode")) {
+            setSqlMode();
+        } else {
+            tokens.take();
         }
     }
 
@@ -129,7 +144,7 @@ final class DumpStatements {
             tokens.expect("VALUES");
         }
         do {
-            add(row(columns));
+            add(Work.run(() -> row(columns)));
         } while (tokens.accept(","));
         // Two rows with one key are rejected anyway.
         if (tokens.accept("ON") && !(tokens.accept("CONFLICT") && tokens.accept("DO") && tokens.accept("NOTHING"))) {
@@ -155,7 +170,8 @@ final class DumpStatements {
         while (lines.next()) {
             dump.onRows(table);
             if (isWanted) {
-                add(lines.row(columns, column -> DumpRows.isImported(column) || DumpRows.isAuxiliary(column)));
+                add(Work.run(() ->
+                        lines.row(columns, column -> DumpRows.isImported(column) || DumpRows.isAuxiliary(column))));
             }
         }
         tokens.resumeAfter(lines);
@@ -185,6 +201,7 @@ final class DumpStatements {
             throw tokens.invalid("two rows have the same id", "the dump of one database");
         }
         rows.add(row);
+        keep(row);
     }
 
     private List<String> columns() {

@@ -3,6 +3,7 @@
 package io.roster.server.config.archive;
 
 import io.roster.server.config.ConfigRules;
+import io.roster.server.work.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,7 @@ final class DumpUpdates {
             written += to.length();
         }
         checkLimits();
+        Work.checkRoomFor(2L * (text.length() + written));
         return text.replace(from, to);
     }
 

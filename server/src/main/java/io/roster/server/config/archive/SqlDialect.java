@@ -3,8 +3,10 @@
 package io.roster.server.config.archive;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.work.Work;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rules by which a database reads a script. Above all, they differ in what a backslash in a string means. */
@@ -50,30 +52,52 @@ enum SqlDialect {
      */
     static @Nullable SqlDialect markedIn(String script) {
         try {
-            SqlTokens tokens = new SqlTokens(script, MYSQL);
-            String previous = ";";
-            while (!tokens.hasPassedMySqlComment() && tokens.kind() != SqlTokens.Kind.BACKTICK_NAME) {
-                String token = tokens.kind() == SqlTokens.Kind.STRING
-                        ? "'"
-                        : tokens.text().toLowerCase(Locale.ROOT);
-                String pair = previous + ' ' + token;
-                boolean isDollarQuote = token.startsWith("$") && (previous.equals(",") || previous.equals("("));
-                if (POSTGRESQL_MARKS.contains(token) || POSTGRESQL_MARKS.contains(pair) || isDollarQuote) {
-                    return POSTGRESQL;
-                } else if (MYSQL_MARKS.contains(token) || MYSQL_MARKS.contains(pair)) {
-                    return MYSQL;
-                } else if (tokens.kind() == SqlTokens.Kind.END || tokens.hasPassedEscapedQuote()) {
-                    return null;
-                }
-                previous = token;
-                tokens.take();
+            MarkSearch search = new MarkSearch(new SqlTokens(script, MYSQL));
+            Supplier<Boolean> step = search::passToken;
+            while (Work.run(step)) {
+                Work.check();
             }
-            return MYSQL;
+            return search.found;
         } catch (RegistryException beforeAnyMark) {
             if (!ConfigArchive.isRejection(beforeAnyMark)) {
                 throw beforeAnyMark;
             }
             return null;
+        }
+    }
+
+    private static final class MarkSearch {
+        private final SqlTokens tokens;
+        private String previous = ";";
+        private @Nullable SqlDialect found;
+
+        MarkSearch(SqlTokens tokens) {
+            this.tokens = tokens;
+        }
+
+        /** Returns false if the search ends at the current token. */
+        boolean passToken() {
+            String token =
+                    tokens.kind() == SqlTokens.Kind.STRING ? "'" : tokens.text().toLowerCase(Locale.ROOT);
+            found = markOf(token);
+            if (found != null || tokens.kind() == SqlTokens.Kind.END || tokens.hasPassedEscapedQuote()) {
+                return false;
+            }
+            previous = token;
+            tokens.take();
+            return true;
+        }
+
+        private @Nullable SqlDialect markOf(String token) {
+            if (tokens.hasPassedMySqlComment() || tokens.kind() == SqlTokens.Kind.BACKTICK_NAME) {
+                return MYSQL;
+            }
+            String pair = previous + ' ' + token;
+            boolean isDollarQuote = token.startsWith("$") && (previous.equals(",") || previous.equals("("));
+            if (POSTGRESQL_MARKS.contains(token) || POSTGRESQL_MARKS.contains(pair) || isDollarQuote) {
+                return POSTGRESQL;
+            }
+            return MYSQL_MARKS.contains(token) || MYSQL_MARKS.contains(pair) ? MYSQL : null;
         }
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -133,6 +134,7 @@ final class SqlTokens {
 
     /** Returns the current token without quotes and escapes, and reads the next one. */
     String take() {
+        Work.check();
         String taken = text;
         skipSpaceAndComments();
         if (position == sql.length()) {
@@ -180,7 +182,7 @@ final class SqlTokens {
         if (!Utf8.isWellFormed(bytes)) {
             throw invalid(column + " has another encoding", "a dump in UTF-8");
         }
-        return new String(bytes, StandardCharsets.UTF_8);
+        return Work.decode(bytes);
     }
 
     private byte @Nullable [] literal() {
