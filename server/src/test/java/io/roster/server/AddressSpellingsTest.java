@@ -15,6 +15,7 @@ import io.roster.proto.v1.SetHealthRequest;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.Drain;
 import io.roster.server.fixture.Ports;
+import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,9 @@ class AddressSpellingsTest extends Sites {
             List.of("db-1.example", "DB-1.Example"));
 
     private static final String OTHER = "192.0.2.200";
+
+    /** Crash detection would ask a name server about the host names. */
+    private static final Map<Setting, Object> NO_PROBES = Map.of(Setting.CHECK_LOST_CLIENTS, false);
 
     private Site site;
 
@@ -258,7 +262,7 @@ class AddressSpellingsTest extends Sites {
 
     @BeforeEach
     void start() throws IOException {
-        site = site("one");
+        site = site("one", NO_PROBES);
     }
 
     @ParameterizedTest
@@ -291,7 +295,7 @@ class AddressSpellingsTest extends Sites {
                     .join();
         }
         site.close();
-        site = site("one");
+        site = site("one", NO_PROBES);
         Case it = new Case(site, "orders", "2001:db8::0:a7", "2001:db8:0::a7", 80).start();
         it.isOut();
 

@@ -109,6 +109,21 @@ class DiscoveryTest {
     }
 
     @Test
+    void anEndpointHasNoBracketsAndNoZone() throws Exception {
+        register("shop", instance(1).setIp("[2001:db8::7%if9]"));
+        full().onNext(request(ENDPOINTS, "shop").build());
+
+        assertThat(endpoints(responses.next().getResources(0)).getEndpointsList())
+                .flatMap(place -> place.getLbEndpointsList().stream()
+                        .map(each -> each.getEndpoint()
+                                .getAddress()
+                                .getSocketAddress()
+                                .getAddress())
+                        .toList())
+                .containsExactly("2001:db8::7");
+    }
+
+    @Test
     void eachChangeOfAServiceIsSent() throws Exception {
         register("shop", instance(1));
         StreamObserver<DiscoveryRequest> stream = full();
