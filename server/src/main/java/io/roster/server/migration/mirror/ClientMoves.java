@@ -73,9 +73,7 @@ public final class ClientMoves {
     }
 
     private void removeEndedBridges(MovePlan.Builder plan) {
-        List.copyOf(Maps.filterValues(
-                                plan.getBridgesMap(),
-                                untilMs -> untilMs <= own.members().wallClockMs())
+        List.copyOf(Maps.filterValues(plan.getBridgesMap(), moves.shared().times()::isOver)
                         .keySet())
                 .forEach(plan::removeBridges);
     }

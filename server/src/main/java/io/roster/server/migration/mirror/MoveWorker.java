@@ -161,7 +161,7 @@ final class MoveWorker implements AutoCloseable {
         Source source = source();
         if (running != null
                 && source != null
-                && shared.plan().getExpectedUntilMs() > own.members().wallClockMs()) {
+                && !shared.times().isOver(shared.plan().getExpectedUntilMs())) {
             own.programs()
                     .filter(client -> client instanceof IpPortBasedClient
                             && own.registry().nowMs() - client.lastActiveMs() >= SILENT_MS)

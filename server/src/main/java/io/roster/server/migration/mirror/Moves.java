@@ -156,7 +156,8 @@ public final class Moves implements AutoCloseable {
                 throw RegistryException.precondition(
                         "the mirror of " + plan.getSource().getSource() + " runs (expected: it is finished first)");
             }
-            if (plan.getState() == State.STATE_CHECKING && nowMs() - plan.getSinceMs() < SharedPlan.SILENT_MS) {
+            if (plan.getState() == State.STATE_CHECKING
+                    && shared().times().elapsedMs(plan.getSinceMs()) < SharedPlan.SILENT_MS) {
                 throw RegistryException.precondition(
                         MigrationText.SOURCE_CHECK_RUNS.of(plan.getSource().getSource()));
             }
@@ -209,7 +210,8 @@ public final class Moves implements AutoCloseable {
             throw RegistryException.invalid("conflicts", request.getConflictsValue(), "theirs, ours or newest");
         }
         change(plan -> {
-            if (plan.getState() != State.STATE_CHECKED || nowMs() - plan.getSinceMs() > CHECK_VALID_MS) {
+            if (plan.getState() != State.STATE_CHECKED
+                    || shared().times().elapsedMs(plan.getSinceMs()) > CHECK_VALID_MS) {
                 throw RegistryException.precondition(
                         plan.getState() == State.STATE_RUNNING
                                 ? MigrationText.MIRROR_RUNS.of()

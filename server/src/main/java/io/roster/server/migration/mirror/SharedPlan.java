@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class SharedPlan {
     private final @Nullable PlanFile file;
     private final Function<MoveQuestion, MoveAnswer.Builder> own;
     private final Runnable onChange;
+    private final PlanTimes times;
 
     private volatile MovePlan plan = MovePlan.getDefaultInstance();
     private volatile Workers workers = Workers.ALONE;
@@ -79,6 +81,7 @@ final class SharedPlan {
         this.file = file;
         this.own = own;
         this.onChange = onChange;
+        this.times = new PlanTimes(members::wallClockMs, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         try {
             if (file != null && file.isExpected()) {
                 load(file.read());
@@ -91,6 +94,10 @@ final class SharedPlan {
 
     MovePlan plan() {
         return plan;
+    }
+
+    PlanTimes times() {
+        return times;
     }
 
     /** Why the saved plan is not used; empty if it is, or once there is another. */
@@ -121,6 +128,7 @@ final class SharedPlan {
         joinedMs = read.getJoinedMs();
         saved = read;
         if (isNewer(saved.getPlan())) {
+            times.onPlan(saved.getPlan());
             plan = saved.getPlan();
             // In a cluster, other servers have gone on meanwhile.
             agreed = new Agreed(members.equals(Members.NONE) ? saved.getAgreedMap() : Map.of());
@@ -189,6 +197,7 @@ final class SharedPlan {
             journal.onReadOnlyEnded();
         }
         problem = "";
+        times.onPlan(next);
         plan = next;
         updateJournal();
         if (isStarted) {

@@ -444,7 +444,7 @@ final class SourceMirror implements Source.Listener {
     long bridgedUntilMs(InstanceKey key) {
         long untilMs =
                 plan.getBridgesCount() == 0 ? 0 : plan.getBridgesOrDefault(Text.address(key.ip(), key.port()), 0);
-        return untilMs != 0 && untilMs > own.members().wallClockMs() ? untilMs : 0;
+        return untilMs != 0 && !shared.times().isOver(untilMs) ? untilMs : 0;
     }
 
     boolean isReserve() {

@@ -75,8 +75,7 @@ final class StatusReader {
             status.setClientsHere(answers.stream()
                             .mapToInt(each -> each.getStatus().getClientsHere())
                             .sum())
-                    .setExpectedMs(Math.max(
-                            0, plan.getExpectedUntilMs() - own.members().wallClockMs()));
+                    .setExpectedMs(Math.max(0, -worker.get().shared().times().elapsedMs(plan.getExpectedUntilMs())));
             addClientsThere(status, countedMs);
             Workers workers = worker.get().shared().workers();
             if (answers.size() < workers.known() + workers.lost()) {
@@ -107,12 +106,13 @@ final class StatusReader {
     }
 
     boolean isSending(MovePlanOrBuilder plan) {
-        return plan.getSending().getRunning() && own.members().wallClockMs() - plan.getVersion() < SharedPlan.SILENT_MS;
+        return plan.getSending().getRunning()
+                && worker.get().shared().times().elapsedMs(plan.getVersion()) < SharedPlan.SILENT_MS;
     }
 
     private void addClientsThere(MoveStatus.Builder status, long countedMs) {
         Count count = counted;
-        if (count == null || own.members().wallClockMs() - count.atMs() >= countedMs) {
+        if (count == null || own.registry().nowMs() - count.atMs() >= countedMs) {
             count = countClients();
         }
         // Scripts that know only the number must not read 0 while the source has instances.
@@ -133,8 +133,7 @@ final class StatusReader {
             List<ClientSource.Remote> all = source.clients().all();
             count = all == null
                     ? unknown(MigrationText.CLIENTS_NOT_LISTED.of())
-                    : new Count(
-                            own.members().wallClockMs(), withoutCopies(own, all).size(), Sentence.EMPTY);
+                    : new Count(own.registry().nowMs(), withoutCopies(own, all).size(), Sentence.EMPTY);
         } catch (IOException | RegistryException failure) {
             count = unknown(Sentences.of(failure).shown());
         }
@@ -145,7 +144,7 @@ final class StatusReader {
     /** Keeps the last known number. */
     private Count unknown(Sentence reason) {
         Count last = counted;
-        return new Count(own.members().wallClockMs(), last == null ? 0 : last.clients(), reason);
+        return new Count(own.registry().nowMs(), last == null ? 0 : last.clients(), reason);
     }
 
     /** The source takes the address of each copy for a client that sends heartbeats. */

@@ -47,6 +47,19 @@ class WriteLogTest {
     }
 
     @Test
+    void writesKeepTheirOrderThroughJumpsOfTheClockAndRestarts() {
+        for (long day : List.of(100L, 140L, 60L, 100L)) {
+            WriteLog log = new WriteLog(folder, () -> day * 86_400_000);
+            log.confirm(log.record(write("on " + day)));
+        }
+
+        assertThat(reopened().since(0).stream().map(SourceWrite::getAtMs))
+                .hasSize(4)
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void aDamagedByteCostsOneWriteAndEachLossIsReported() throws IOException {
         Stream.of("a", "b", "c").forEach(name -> reopened().record(write(name)));
         byte[] whole = Files.readAllBytes(file());
