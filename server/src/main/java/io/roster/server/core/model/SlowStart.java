@@ -32,8 +32,8 @@ public final class SlowStart {
             }
             long sinceMs = each.inTrafficSinceMs();
             long periodMs = sinceMs == 0 ? 0 : TrafficRules.slowStartMs(settings, each.instance());
-            long ageMs = Math.max(0, atMs - sinceMs);
-            if (ageMs < periodMs) {
+            if (isRunning(sinceMs, periodMs, atMs)) {
+                long ageMs = Math.max(0, atMs - sinceMs);
                 percents.put(each.key(), (int) (1 + ageMs * STEPS / periodMs) * 100 / PARTS);
                 starting.add(each);
             } else {
@@ -47,6 +47,11 @@ public final class SlowStart {
             }
         }
         return percents;
+    }
+
+    /** A start that is a whole period in the future is over: the clock was set back, and must not hold the weight down. */
+    public static boolean isRunning(long sinceMs, long periodMs, long atMs) {
+        return Math.abs(atMs - sinceMs) < periodMs;
     }
 
     /** How long after entering traffic an instance leaves the step with this share. */

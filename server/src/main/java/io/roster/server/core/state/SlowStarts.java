@@ -107,7 +107,9 @@ final class SlowStarts {
     private boolean isOver(Registration claim, long nowMs) {
         long periodMs = periodMs(claim);
         return claim.inTrafficSinceMs == 0
-                || (periodMs > 0 ? nowMs - claim.inTrafficSinceMs >= periodMs : claim.startingPercent > 0)
+                || (periodMs > 0
+                        ? !SlowStart.isRunning(claim.inTrafficSinceMs, periodMs, nowMs)
+                        : claim.startingPercent > 0)
                 || (observer.hasBegun() && claim.isOwn() && !claim.isTimedOut());
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlowStartTest {
 
@@ -51,6 +52,19 @@ class SlowStartTest {
 
         assertThat(node.instances("orders")).containsExactly(InstanceText.at(OLD), InstanceText.at(NEW));
         assertThat(pushed()).containsExactly(OLD, NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void aJumpOfTheClockEndsItForGood(long jumpMs) {
+        provider.registers("orders", NEW);
+        node.advance(1_000);
+
+        for (long stepMs : List.of(jumpMs, -jumpMs)) {
+            node.loops().setWallClock(stepMs);
+            node.advance(10_000);
+            assertThat(pushed()).containsExactly(OLD, NEW);
+        }
     }
 
     @Test
