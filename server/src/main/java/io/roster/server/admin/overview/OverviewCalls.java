@@ -83,8 +83,10 @@ public final class OverviewCalls implements Feature {
         int members = (int) context.members().all().stream()
                 .filter(each -> each.state() == MemberView.State.SELF || each.isUsable())
                 .count();
+        long wallClockMs = loop().wallClockMs();
+        samples.followClock(wallClockMs, loop().nowMs());
         samples.add(new Samples.Reading(
-                loop().wallClockMs(),
+                wallClockMs,
                 stats.healthy(),
                 stats.listed() - stats.healthy(),
                 stats.published(),

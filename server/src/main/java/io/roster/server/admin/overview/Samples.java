@@ -20,8 +20,25 @@ final class Samples {
     /** At most one of each step, the oldest first. Guarded by this. */
     private final Deque<Reading> readings = new ArrayDeque<>();
 
+    /** The wall clock minus the monotonic clock, as the readings have it. Guarded by this. */
+    private long offsetMs;
+
     /** @param published changed lists since the start */
-    record Reading(long atMs, long healthy, long unhealthy, long published, long clients, int members) {}
+    record Reading(long atMs, long healthy, long unhealthy, long published, long clients, int members) {
+
+        Reading movedBy(long ms) {
+            return new Reading(atMs + ms, healthy, unhealthy, published, clients, members);
+        }
+    }
+
+    /** Moves the readings by the whole steps that the wall clock has jumped, so that they keep their age. */
+    synchronized void followClock(long wallClockMs, long monotonicMs) {
+        long jumpMs = (wallClockMs - monotonicMs - offsetMs) / STEP_MS * STEP_MS;
+        offsetMs = wallClockMs - monotonicMs;
+        for (int left = jumpMs == 0 ? 0 : readings.size(); left > 0; left--) {
+            readings.add(readings.remove().movedBy(jumpMs));
+        }
+    }
 
     synchronized void add(Reading reading) {
         // The clock may have been set back.

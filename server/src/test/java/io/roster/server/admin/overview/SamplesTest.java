@@ -10,6 +10,8 @@ import io.roster.server.cluster.member.Answers;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SamplesTest {
 
@@ -52,6 +54,21 @@ class SamplesTest {
         }
 
         assertThat(merged(30_000)).extracting(OverviewSample::getClients).containsExactly(5L, 5L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {86_400_000, -86_400_000})
+    void samplesKeepTheirAgeWhenTheClockJumps(long jumpMs) {
+        long wallClockMs = 0;
+        for (int step = 1; step <= 4; step++) {
+            wallClockMs = 1_000_000_000 + step * Samples.STEP_MS + (step > 2 ? jumpMs : 0);
+            first.followClock(wallClockMs, step * Samples.STEP_MS);
+            first.add(new Samples.Reading(wallClockMs, step, 0, 0, 0, 0));
+        }
+
+        assertThat(merged(wallClockMs))
+                .extracting(OverviewSample::getHealthyInstances)
+                .containsExactly(1L, 2L, 3L, 4L);
     }
 
     private List<OverviewSample> merged(long nowMs) {
