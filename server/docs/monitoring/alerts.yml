@@ -52,6 +52,10 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} has stopped applying the Raft log; roster status shows the reason"
+      - alert: RosterClockJumped
+        expr: roster_problem{kind="clock"} == 1
+        annotations:
+          summary: "The clock of {{ $labels.instance }} has jumped; roster status shows by how much"
       - alert: RosterServiceUnavailable
         expr: max by (job, service_namespace, service_group, service_name) (roster_service_unavailable) == 1
         for: 2m

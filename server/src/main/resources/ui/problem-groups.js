@@ -72,6 +72,7 @@ export const memberProblems = {
   KIND_SECRETS: t('A secret cannot be decrypted'),
   KIND_FILE_RELOAD: t('A changed file was rejected'),
   KIND_IDENTITY_PROVIDER: t('An identity provider fails'),
+  KIND_CLOCK: t('The clock has jumped'),
 };
 
 /** @type {(report?: Report, cluster?: Members) => Row[]} */

@@ -206,7 +206,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             sharedLog.start(durable);
         }
         try {
-            port.open(address, service, durable == null ? null : logMembers);
+            long startMs = base.node().registry().clock().rising().nowMs();
+            port.open(address, service, durable == null ? null : logMembers, startMs);
         } catch (IOException failure) {
             throw new BindFailedException(address, Setting.CLUSTER_PORT, failure);
         }

@@ -26,6 +26,7 @@ import io.roster.server.durable.Namespaces;
 import io.roster.server.health.heartbeat.HealthCheckScheduler;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.ServerClock;
 import io.roster.server.protocol.ProtocolContext;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
@@ -143,6 +144,7 @@ public final class RegistryNode implements AutoCloseable {
                                 () -> fanout.slowConsumers().pass(periodMs, settings.slowConsumerTimeoutMs())));
             }
         }
+        timers.add(first.every(ServerClock.CHECK_MS, registry.clock()::check));
         timers.add(first.every(ClientManager.IDLE_CHECK_MS, () -> {
             clients.removeIdleAddresses(first.nowMs());
             registry.lists().refresh(fanouts::updateZones);

@@ -18,6 +18,7 @@ import io.roster.server.outcome.Problem;
 import io.roster.server.security.audit.AuditStore;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.snapshot.ClockStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,8 @@ record ServerData(@Nullable DurableStore durable, DurableCommands commands, Save
         AuditStore audit = base.access().audit().store();
         if (config.isDurable() || saved.isOn()) {
             audit.keepIn(config.dataDirectory().resolve("audit"));
+            base.resources()
+                    .add(ClockStore.open(config.dataDirectory(), node.registry().clock()));
         }
         return new ServerData(config.isDurable() ? store : null, commands, saved, audit);
     }

@@ -143,6 +143,7 @@ final class ServerPorts {
         return Streams.concat(
                         data.problems().stream(),
                         ofSecrets,
+                        base.node().registry().clock().problems(),
                         base.files().problems(),
                         base.access().problems())
                 .toList();

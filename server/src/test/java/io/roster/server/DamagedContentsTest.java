@@ -138,6 +138,6 @@ class DamagedContentsTest extends Sites {
         assertThatThrownBy(() -> FILES.recover(data))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(data.resolve("configs").toString());
-        assertThat(data.toFile().list()).containsExactlyInAnyOrder("audit", "configs", "durable");
+        assertThat(data.toFile().list()).containsExactlyInAnyOrder("audit", "configs", "durable", "registry.clock");
     }
 }

@@ -14,6 +14,7 @@ import io.roster.server.config.ConfigKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Deleted configurations are listed and can be brought back. */
@@ -60,21 +61,25 @@ class DeletedConfigsTest extends Sites {
 
     @Test
     void anOldContentIsKeptForThirtyDaysAfterItsDeletion() throws IOException {
-        Site site = site("site");
+        ShiftedClocks clocks = new ShiftedClocks();
+        Site site = opened(new Site(folder, Map.of(), clocks::of));
         List.of("clock", "wanted", "forgotten").forEach(name -> site.publish(name, "old"));
+        clocks.skip(Duration.ofDays(100));
         for (String name : List.of("wanted", "forgotten")) {
             site.admin()
                     .configs()
                     .execute(new ConfigCommand.Remove(key(name), "", ConfigCommand.Condition.NONE, onDay(100)))
                     .join();
         }
+        clocks.skip(Duration.ofDays(29));
         changeAnother(site, 129);
         site.close();
 
-        Site restarted = site("site");
+        Site restarted = opened(new Site(folder, Map.of(), clocks::of));
         restarted.roster("config", "undelete", "wanted");
         assertThat(restarted.content("wanted")).isEqualTo("old");
 
+        clocks.skip(Duration.ofDays(2));
         changeAnother(restarted, 131);
         assertThat(restarted.history("forgotten").getVersionsList()).isEmpty();
     }

@@ -76,7 +76,8 @@ public record Admin(
         Registry registry = context.registry();
         AccessControl access = context.access();
         Members members = context.members();
-        ConfigOperations configs = new ConfigOperations(store, access, configClients, members);
+        ConfigOperations configs = new ConfigOperations(
+                store, access, configClients, members, registry.clock().rising());
         Deregistrations deregistrations = new Deregistrations(registry, propagation, members);
         NamespaceOperations namespaceOperations = new NamespaceOperations(context, namespaces, configs);
         return new Admin(

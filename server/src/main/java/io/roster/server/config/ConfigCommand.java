@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 /** A request to change configurations, as a value. */
 public sealed interface ConfigCommand {
 
+    /** The author and the time of the versions that it adds; null for a batch, and if it brings none. */
+    default @Nullable ConfigChange change() {
+        return null;
+    }
+
     /**
      * What must be true, or the command is refused with ABORTED.
      *
@@ -93,6 +98,11 @@ public sealed interface ConfigCommand {
                     seen.serial(),
                     outcome == null ? progress : progress.withPlaces(List.of()),
                     outcome);
+        }
+
+        @Override
+        public @Nullable ConfigChange change() {
+            return outcome == null ? null : outcome.change();
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * How many versions of one configuration are kept, and for how long. The one in force is always kept. Each command has its own
@@ -18,12 +19,32 @@ public record HistoryLimits(int versions, long ageMs, boolean keepsDeleted) {
 
     public static final HistoryLimits DEFAULT = new HistoryLimits(100, TimeUnit.DAYS.toMillis(30));
 
+    /** Longer than the time since 1970. */
+    private static final long FOREVER_MS = Long.MAX_VALUE / 2;
+
     public HistoryLimits(int versions, long ageMs) {
         this(versions, ageMs, false);
     }
 
     public HistoryLimits keepingDeleted() {
         return new HistoryLimits(versions, ageMs, true);
+    }
+
+    /**
+     * The limits with which a command drops no version by its age unless it has a timestamp below {@code oldMs}. Servers
+     * count the age back from the command's own timestamp, which may be wrong.
+     */
+    public HistoryLimits droppingOnlyBefore(long oldMs, ConfigCommand command) {
+        long neededMs = timestamps(command).max().orElse(FOREVER_MS) - oldMs;
+        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted);
+    }
+
+    private static LongStream timestamps(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            return batch.commands().stream().flatMapToLong(HistoryLimits::timestamps);
+        }
+        ConfigChange change = command.change();
+        return change == null ? LongStream.empty() : LongStream.of(change.atMs());
     }
 
     /** The versions that are not too many or too old, and those in force. An owned entry remembers its removal. */

@@ -21,7 +21,7 @@ public final class ListenerEndings {
     private static final int MAX_ENDINGS = 5_000;
 
     private final Supplier<ConfigState> state;
-    private final LongSupplier wallClockMs;
+    private final LongSupplier risingClockMs;
     private final Map<QueueKey, Deque<Ending>> queues = new HashMap<>();
 
     /**
@@ -35,9 +35,9 @@ public final class ListenerEndings {
     /** The chosen clients have their own queue, so that the others cannot displace them. */
     private record QueueKey(ConfigKey key, long rollout, boolean isChosen) {}
 
-    public ListenerEndings(Supplier<ConfigState> state, LongSupplier wallClockMs) {
+    public ListenerEndings(Supplier<ConfigState> state, LongSupplier risingClockMs) {
         this.state = state;
-        this.wallClockMs = wallClockMs;
+        this.risingClockMs = risingClockMs;
     }
 
     /** Records the end of a listener if the configuration, or one that it may inherit, has a running rollout. */
@@ -51,7 +51,7 @@ public final class ListenerEndings {
                 add(
                         new QueueKey(
                                 owner, rollout.revision(), rollout.progress().reaches(client)),
-                        new Ending(client, listener.session(), listener.delivery(), kind, wallClockMs.getAsLong()));
+                        new Ending(client, listener.session(), listener.delivery(), kind, risingClockMs.getAsLong()));
             }
         }
     }

@@ -6,7 +6,7 @@ package io.roster.server.config;
  * Distinguishes a listener from an earlier one with the same identity.
  *
  * @param id its process if it reports one, else its connection; empty for a long poll, which has neither
- * @param sinceMs when it began to listen on this server: wall clock
+ * @param sinceMs when it began to listen on this server: rising clock
  * @param isResumed whether it came with a content that it had not just read. Then it has reconnected; otherwise it is
  *     probably a new process
  */

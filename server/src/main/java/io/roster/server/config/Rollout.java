@@ -182,6 +182,10 @@ public record Rollout(
         public Outcome {
             text = truncated(text);
         }
+
+        public Outcome at(long atMs) {
+            return new Outcome(kind, text, new ConfigChange(change.author(), change.address(), change.message(), atMs));
+        }
     }
 
     /** The revision of its version, which identifies the rollout. */

@@ -18,6 +18,7 @@ import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.state.Registry;
+import io.roster.server.loop.ServerClock;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -69,6 +70,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final CommandLog.Opener opener;
     private final boolean isOnDisk;
     private final HistoryLimits configHistory;
+    private final ServerClock clock;
 
     private final AtomicLong lastNumber = new AtomicLong();
 
@@ -134,6 +136,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
         this.waiting = new WaitingCommands(commands);
         this.configHistory = configHistory;
+        this.clock = registry.registry().clock();
 
         this.directory = data.resolve(DIRECTORY);
 
@@ -364,9 +367,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+        HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
         HistoryLimits limits = configs().mayDropDeleted(command) && (!isShared || commands.accepts(KEEPS_DELETED_SINCE))
-                ? configHistory.keepingDeleted()
-                : configHistory;
+                ? aged.keepingDeleted()
+                : aged;
         Budget.Reservation reserved;
         try {
             reserved = configs().reserve(command, limits);

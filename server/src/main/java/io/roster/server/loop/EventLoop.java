@@ -46,7 +46,7 @@ public interface EventLoop {
     /** The loop's monotonic clock in milliseconds; its origin has no meaning. */
     long nowMs();
 
-    /** Milliseconds since 1970. This clock can be wrong and can be set back. */
+    /** Milliseconds since 1970. This clock can jump, so it is only for labels; see {@link ServerClock}. */
     default long wallClockMs() {
         return System.currentTimeMillis();
     }

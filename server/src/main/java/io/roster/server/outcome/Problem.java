@@ -26,7 +26,9 @@ public record Problem(Kind kind, String reason) {
         /** The LDAP directory is unavailable, or the keys of an issuer cannot be loaded. */
         IDENTITY_PROVIDER,
         /** The server has stopped applying the Raft log, so its clients may get old durable data. */
-        LOG_NOT_APPLIED;
+        LOG_NOT_APPLIED,
+        /** The wall clock has jumped lately, so timestamps may be wrong. */
+        CLOCK;
 
         /** The problem with this reason; none if the reason is empty. */
         public Stream<Problem> because(String reason) {

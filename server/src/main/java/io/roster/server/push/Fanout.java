@@ -10,6 +10,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.SnapshotListener;
 import io.roster.server.loop.DelayHistogram;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -171,6 +172,11 @@ public final class Fanout implements SnapshotListener {
         return feeds.values().stream()
                 .filter(feed -> feed.isUnavailable(registry.snapshot(feed.service())))
                 .map(ServiceFeed::service);
+    }
+
+    /** Gives the lists their times. Any thread. */
+    public RisingClock clock() {
+        return registry.clock().rising();
     }
 
     Registry registry() {

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable changes in rare orders. The test decides when the log applies an entry, and how often. */
 class DurableStoreTest {
@@ -216,6 +218,25 @@ class DurableStoreTest {
         assertThatThrownBy(second::join).hasMessageContaining("another drain came first");
         assertThat(commands.drains().revision()).isCompletedWithValue(1L);
         assertThat(drains()).containsExactly("zone a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {40, -40})
+    void aJumpOfTheClockDoesNotChangeWhenAnOverrideExpires(long days) throws Exception {
+        commands.write(override(new InstanceOverride(null, null, Map.of("note", "x"))), Ack.ignored());
+        log.applyNext();
+        commands.expireOverrides(30_000, () -> true);
+
+        node.loops().setWallClock(TimeUnit.DAYS.toMillis(days));
+        node.advance(30_000);
+        // The log keeps the order, so an end of the override would come first.
+        store.submit(drain("a", true, null), Ack.ignored());
+        log.applyNext();
+        assertThat(store.services().overrides(SERVICE).overrides).hasSize(1);
+
+        node.advance(30_000);
+        log.applyNext();
+        assertThat(store.services().overrides(SERVICE).overrides).isEmpty();
     }
 
     @Test

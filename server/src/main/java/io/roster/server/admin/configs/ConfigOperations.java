@@ -25,6 +25,7 @@ import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.ReturningListeners;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
@@ -88,7 +89,8 @@ public final class ConfigOperations {
     /**
      * @param clients the clients of this server that listen to configurations
      */
-    public ConfigOperations(ConfigStore store, AccessControl access, ListeningClients clients, Members members) {
+    public ConfigOperations(
+            ConfigStore store, AccessControl access, ListeningClients clients, Members members, RisingClock clock) {
         this.store = store;
         this.access = access;
         this.clients = clients;
@@ -96,7 +98,7 @@ public final class ConfigOperations {
         this.delivery = new ConfigDelivery(this, access);
         this.secretChecks = new SecretChecks(this, delivery);
         this.returning = new ReturningListeners(store);
-        this.endings = new ListenerEndings(store::configs, members::wallClockMs);
+        this.endings = new ListenerEndings(store::configs, clock::nowMs);
         members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
         store.listen(clients);
     }

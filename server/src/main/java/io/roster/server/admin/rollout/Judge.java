@@ -74,7 +74,7 @@ final class Judge {
      * @param seen must have been collected after the rollout was read
      * @param timers from the previous verdict
      * @param elapsedMs the time since then, on a monotonic clock
-     * @param nowMs the wall clock
+     * @param nowMs the rising clock, which also gives the times of sessions and endings
      */
     static Verdict check(Rollout rollout, Observation seen, Verdict.Timers timers, long elapsedMs, long nowMs) {
         long silentMs = seen.silent().equals(timers.silent()) ? timers.silentMs() + elapsedMs : 0;

@@ -115,7 +115,7 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
 
     private CompletableFuture<List<ObservedInstance>> deregistered(Filter filter, long sinceMs) {
         Histories histories = context.registry().histories();
-        long clockOffsetMs = context.members().wallClockMs() - histories.wallClockMs();
+        long clockOffsetMs = context.registry().clock().rising().nowMs() - histories.wallClockMs();
         return histories
                 .all()
                 .thenApplyAsync(

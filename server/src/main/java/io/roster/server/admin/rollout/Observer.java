@@ -54,7 +54,10 @@ public final class Observer {
         return askAll(LISTENERS, ConfigMapper.stored(key), ObservedListeners.parser(), own.listeners(key))
                 .thenCompose(listeners -> {
                     ObservationBuilder builder = new ObservationBuilder(
-                            configs.all(), key, listeners, context.members().wallClockMs());
+                            configs.all(),
+                            key,
+                            listeners,
+                            context.registry().clock().rising().nowMs());
                     ObserveInstancesRequest request = builder.request();
                     return askAll(INSTANCES, request, ObservedInstances.parser(), own.instances(request))
                             .thenApply(builder::build);

@@ -78,7 +78,11 @@ final class RolloutChecks implements AutoCloseable {
     /** Gives a new rollout a status until its first check. */
     void onStarted(ConfigKey key, Rollout rollout, Observation seen) {
         Verdict verdict = Judge.check(
-                rollout, seen, Verdict.Timers.NONE, 0, context.members().wallClockMs());
+                rollout,
+                seen,
+                Verdict.Timers.NONE,
+                0,
+                context.registry().clock().rising().nowMs());
         remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : Sentence.EMPTY, seen);
     }
 
@@ -143,7 +147,7 @@ final class RolloutChecks implements AutoCloseable {
                 seen,
                 before == null ? Verdict.Timers.NONE : before.verdict().timers(),
                 elapsedMs,
-                context.members().wallClockMs());
+                context.registry().clock().rising().nowMs());
         remember(key, verdict, verdict.reason(), seen);
         if (ReleasedRollouts.running(entry) != null) {
             // The verdict has chosen the clients that have the content. An older member makes the command fail.
@@ -157,7 +161,10 @@ final class RolloutChecks implements AutoCloseable {
             if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
                 configs.secretChecks().checkReadable(key, rollout.version());
             }
-            configs.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), verdict.outcome()))
+            // The history shows the time of day.
+            Outcome dated =
+                    outcome == null ? null : outcome.at(context.members().wallClockMs());
+            configs.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), dated))
                     .join();
             logChange(key, rollout, verdict);
         }

@@ -63,8 +63,8 @@ public final class Rollouts implements AutoCloseable {
             Caller caller, ConfigCommand.Publish publish, Steps steps, List<Exclusion> excluded, long requestKey) {
         ConfigKey key = publish.key();
         Observation seen = observer.observe(key).join();
-        Progress first =
-                CanarySelection.first(steps, excluded, seen, context.members().wallClockMs());
+        Progress first = CanarySelection.first(
+                steps, excluded, seen, context.registry().clock().rising().nowMs());
         var start = new ConfigCommand.StartRollout(
                 key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
         try {

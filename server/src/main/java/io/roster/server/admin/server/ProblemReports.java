@@ -59,6 +59,7 @@ public final class ProblemReports {
             case FILE_RELOAD -> MemberProblem.Kind.KIND_FILE_RELOAD;
             case IDENTITY_PROVIDER -> MemberProblem.Kind.KIND_IDENTITY_PROVIDER;
             case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
+            case CLOCK -> MemberProblem.Kind.KIND_CLOCK;
         };
     }
 }

@@ -81,6 +81,7 @@ final class StatusCommand extends ServerCommand {
                 case KIND_FILE_RELOAD -> "has rejected a changed file";
                 case KIND_IDENTITY_PROVIDER -> "cannot use an identity provider";
                 case KIND_LOG_NOT_APPLIED -> "has stopped applying the Raft log";
+                case KIND_CLOCK -> "has an unsteady clock";
                 case KIND_UNSPECIFIED, UNRECOGNIZED -> "reports";
             };
             table.row(

@@ -30,7 +30,7 @@ final class CallerAddresses implements ClientInterceptor, ServerInterceptor {
     private static final Metadata.Key<String> CALLER =
             Metadata.Key.of("roster-caller", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final String own;
+    private final Member self;
     private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
     private volatile ClientInterceptor header = MetadataUtils.newAttachHeadersInterceptor(new Metadata());
 
@@ -38,11 +38,16 @@ final class CallerAddresses implements ClientInterceptor, ServerInterceptor {
     record Run(long startMs, String address) {}
 
     CallerAddresses(Member self) {
-        this.own = System.currentTimeMillis() + " " + self.name();
+        this.self = self;
     }
 
-    /** The cluster port listens on this address from now on. */
-    void onBound(InetAddress address) {
+    /**
+     * The cluster port listens on this address from now on.
+     *
+     * @param startMs higher than that of this server's earlier runs
+     */
+    void onBound(InetAddress address, long startMs) {
+        String own = startMs + " " + self.name();
         Metadata headers = new Metadata();
         headers.put(CALLER, address.isAnyLocalAddress() ? own : own + ' ' + address.getHostAddress());
         header = MetadataUtils.newAttachHeadersInterceptor(headers);

@@ -65,9 +65,11 @@ public final class ClusterPort {
      * Binds the port.
      *
      * @param log null if this server keeps no durable data
+     * @param startMs the rising clock, by which the others tell this run from earlier ones
      * @throws IOException if the port cannot be bound
      */
-    public void open(InetSocketAddress bind, FeedService feeds, @Nullable LogMembers log) throws IOException {
+    public void open(InetSocketAddress bind, FeedService feeds, @Nullable LogMembers log, long startMs)
+            throws IOException {
         ConnectionLimit limit = new ConnectionLimit(
                 "connections of the cluster port", MAX_CONNECTIONS, MAX_CONNECTIONS, System::nanoTime);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(bind)
@@ -89,7 +91,7 @@ public final class ClusterPort {
             builder.intercept(proofs);
         }
         server = builder.build().start();
-        addresses.onBound(bind.getAddress());
+        addresses.onBound(bind.getAddress(), startMs);
     }
 
     /** Why the other members refuse this server; empty if they do not. */

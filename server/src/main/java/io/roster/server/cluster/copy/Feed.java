@@ -16,6 +16,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -57,6 +58,7 @@ final class Feed implements ClaimListener {
     private final RegistryShard shard;
     private final Consumer<ClientReport> toAll;
     private final Supplier<Beacon> beacon;
+    private final RisingClock clock;
 
     /** By the name of the member. */
     private final Map<String, Follower> followers = new LinkedHashMap<>();
@@ -88,6 +90,7 @@ final class Feed implements ClaimListener {
     Feed(Registry registry, int part, Consumer<ClientReport> toAll, Supplier<Beacon> beacon) {
 
         this.beacon = beacon;
+        this.clock = registry.clock().rising();
         this.registry = registry;
         this.part = part;
         this.shard = registry.shards().get(part);
@@ -203,8 +206,9 @@ final class Feed implements ClaimListener {
     /** Every member opens a call for each part; one of them is enough. */
     private void sendBeacon(Follower follower) {
         if (part == 0) {
-            follower.sendIfReady(
-                    FeedMessage.newBuilder().setBeacon(beacon.get()).build());
+            // The rest of a beacon may be half a second old.
+            Beacon.Builder present = beacon.get().toBuilder().setRisingClockMs(clock.announcedMs());
+            follower.sendIfReady(FeedMessage.newBuilder().setBeacon(present).build());
         }
     }
 

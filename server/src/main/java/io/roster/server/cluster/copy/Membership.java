@@ -158,6 +158,7 @@ public final class Membership {
      * @param saved what this server had of each member before its start
      */
     public void start(Map<String, List<FormerClaims>> saved) {
+        registry.clock().useTimestampsOf(this::wallClockMs);
         feeds.all().forEach(Feed::start);
         var unused = links.start(saved)
                 .thenCompose(applied -> registry.whenPublished())

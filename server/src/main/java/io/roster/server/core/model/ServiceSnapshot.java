@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.loop.RisingClock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceSnapshot {
 
+    /** A list that was published further in the future than this had a wrong clock. */
+    private static final long MAX_PUBLISHED_LEAD_MS = 60_000;
+
     private final ServiceName service;
     private final long epoch;
     private final long revision;
     private final long publishedAtMs;
+    private final long validFromMs;
     private final InstanceList instances;
     private final int healthy;
     private final long digest;
@@ -46,6 +51,7 @@ public final class ServiceSnapshot {
             long epoch,
             long revision,
             long publishedAtMs,
+            long validFromMs,
             InstanceList instances,
             int healthy,
             long digest,
@@ -62,7 +68,8 @@ public final class ServiceSnapshot {
         this.digest = digest;
         this.protectionThreshold = settings.protectionThreshold();
         this.isDeclared = settings.declared() != null;
-        this.validAtMs = new AtomicLong(publishedAtMs);
+        this.validFromMs = validFromMs;
+        this.validAtMs = new AtomicLong(validFromMs);
         this.isSelfPreserving = isSelfPreserving;
         this.changes = changes;
         this.sameZone = settings.policy().sameZone();
@@ -84,6 +91,7 @@ public final class ServiceSnapshot {
             ServiceName service,
             long revision,
             long publishedAtMs,
+            long validFromMs,
             AtomicLong validAtMs,
             InstanceList instances,
             @Nullable ServiceSnapshot origin,
@@ -94,6 +102,7 @@ public final class ServiceSnapshot {
         this.epoch = other.epoch;
         this.revision = revision;
         this.publishedAtMs = publishedAtMs;
+        this.validFromMs = validFromMs;
         this.validAtMs = validAtMs;
         this.instances = instances;
         this.healthy = isWhole
@@ -119,12 +128,14 @@ public final class ServiceSnapshot {
     }
 
     /** The list of a service without instances. */
-    public static ServiceSnapshot empty(ServiceName service, long epoch, long revision, long publishedAtMs) {
+    public static ServiceSnapshot empty(
+            ServiceName service, long epoch, long revision, long publishedAtMs, long validFromMs) {
         return new ServiceSnapshot(
                 service,
                 epoch,
                 revision,
                 publishedAtMs,
+                validFromMs,
                 InstanceList.EMPTY,
                 0,
                 0,
@@ -136,7 +147,7 @@ public final class ServiceSnapshot {
 
     /** A list that is not published. */
     static ServiceSnapshot of(ServiceName service, List<Instance> visible, ServiceSettings settings) {
-        return empty(service, 0, 0, 0).replacedBy(visible, settings, false);
+        return empty(service, 0, 0, 0, 0).replacedBy(visible, settings, false, 0);
     }
 
     public ServiceName service() {
@@ -153,19 +164,24 @@ public final class ServiceSnapshot {
         return revision;
     }
 
-    /**
-     * When this list was published: wall clock, milliseconds since 1970. A newer revision always has a later time, even
-     * if the clock was set back, because Nacos clients ignore a list that is older than theirs.
-     */
+    /** When this list was published, for people: wall clock, milliseconds since 1970. */
     public long publishedAtMs() {
         return publishedAtMs;
+    }
+
+    /**
+     * The same on the {@link RisingClock}. A newer revision always has a later time, because Nacos clients ignore a list
+     * that is older than theirs.
+     */
+    public long validFromMs() {
+        return validFromMs;
     }
 
     /**
      * The latest time at which this was the list of its service. It follows the clock until there is a next list, and stays
      * below the time of that one.
      *
-     * @param nowMs the wall clock
+     * @param nowMs the time of the {@link RisingClock}
      */
     public long validAtMs(long nowMs) {
         // An empty or inherited list may be made for one reader, so that it never learns of the next one.
@@ -177,8 +193,14 @@ public final class ServiceSnapshot {
         return last < 0 ? ~last : last;
     }
 
-    private long nextTimeMs() {
-        return Math.max(System.currentTimeMillis(), ~validAtMs.updateAndGet(last -> last < 0 ? last : ~last) + 1);
+    private long nextValidFromMs(RisingClock clock) {
+        return clock.after(~validAtMs.updateAndGet(last -> last < 0 ? last : ~last));
+    }
+
+    /** Changes within one millisecond keep their order in the history. */
+    private long nextPublishedAtMs() {
+        long nowMs = System.currentTimeMillis();
+        return publishedAtMs - nowMs > MAX_PUBLISHED_LEAD_MS ? nowMs : Math.max(nowMs, publishedAtMs + 1);
     }
 
     /** Whether consumers would see this list differently with these settings. */
@@ -281,7 +303,8 @@ public final class ServiceSnapshot {
         }
         InstanceList scaled =
                 InstanceList.of(instances.stream().map(SlowStart::scaled).toList());
-        return new ServiceSnapshot(this, service, revision, publishedAtMs, validAtMs, scaled, origin, zone, null);
+        return new ServiceSnapshot(
+                this, service, revision, publishedAtMs, validFromMs, validAtMs, scaled, origin, zone, null);
     }
 
     /** The zone to which this list is limited, or empty. A diff applies only to an earlier list of the same zone. */
@@ -373,12 +396,14 @@ public final class ServiceSnapshot {
             Supplier<Instance[]> all,
             ServiceSettings settings,
             boolean nowSelfPreserving,
-            boolean keepLog) {
+            boolean keepLog,
+            RisingClock clock) {
         return new ServiceSnapshot(
                 service,
                 epoch,
                 revision + 1,
-                nextTimeMs(),
+                nextPublishedAtMs(),
+                nextValidFromMs(clock),
                 instances.with(changed, all),
                 healthy + changed.healthyGrowth(),
                 digest + changed.digestGrowth(),
@@ -395,12 +420,19 @@ public final class ServiceSnapshot {
     }
 
     /** The next revision of this list, with these instances and no others. */
-    public ServiceSnapshot replacedBy(List<Instance> visible, ServiceSettings settings, boolean nowSelfPreserving) {
+    public ServiceSnapshot replacedBy(
+            List<Instance> visible, ServiceSettings settings, boolean nowSelfPreserving, RisingClock clock) {
+        return replacedBy(visible, settings, nowSelfPreserving, nextValidFromMs(clock));
+    }
+
+    private ServiceSnapshot replacedBy(
+            List<Instance> visible, ServiceSettings settings, boolean nowSelfPreserving, long fromMs) {
         return new ServiceSnapshot(
                 service,
                 epoch,
                 revision + 1,
-                nextTimeMs(),
+                nextPublishedAtMs(),
+                fromMs,
                 InstanceList.of(visible),
                 (int) visible.stream().filter(Instance::isHealthy).count(),
                 visible.stream().mapToLong(Instance::digest).sum(),
@@ -410,19 +442,28 @@ public final class ServiceSnapshot {
                 null);
     }
 
-    /**
-     * The list of the parent namespace in place of this one.
-     *
-     * @param isNext whether it is the next revision; else it stands for this one
-     */
-    public ServiceSnapshot inherit(ServiceSnapshot parent, boolean isNext) {
-        long atMs = isNext ? nextTimeMs() : Math.max(publishedAtMs, parent.publishedAtMs);
+    /** The list of the parent namespace in place of this revision. */
+    public ServiceSnapshot inherit(ServiceSnapshot parent) {
+        return inherit(
+                parent,
+                revision,
+                Math.max(publishedAtMs, parent.publishedAtMs),
+                Math.max(validFromMs, parent.validFromMs));
+    }
+
+    /** The list of the parent namespace as the next revision. */
+    public ServiceSnapshot inheritNext(ServiceSnapshot parent, RisingClock clock) {
+        return inherit(parent, revision + 1, nextPublishedAtMs(), nextValidFromMs(clock));
+    }
+
+    private ServiceSnapshot inherit(ServiceSnapshot parent, long asRevision, long atMs, long fromMs) {
         return new ServiceSnapshot(
                 parent,
                 service,
-                isNext ? revision + 1 : revision,
+                asRevision,
                 atMs,
-                new AtomicLong(atMs),
+                fromMs,
+                new AtomicLong(fromMs),
                 parent.instances,
                 parent.origin == null ? parent : parent.origin,
                 "",
@@ -432,7 +473,16 @@ public final class ServiceSnapshot {
     /** The same revision with only the instances of a zone. */
     ServiceSnapshot part(String ofZone, List<Instance> some) {
         return new ServiceSnapshot(
-                this, service, revision, publishedAtMs, validAtMs, InstanceList.of(some), origin, ofZone, changes);
+                this,
+                service,
+                revision,
+                publishedAtMs,
+                validFromMs,
+                validAtMs,
+                InstanceList.of(some),
+                origin,
+                ofZone,
+                changes);
     }
 
     @Override

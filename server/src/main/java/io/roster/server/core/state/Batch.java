@@ -9,6 +9,7 @@ import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -41,6 +42,7 @@ final class Batch implements ServiceObserver {
     static final int LARGE = 32;
 
     private final EventLoop loop;
+    private final RisingClock clock;
     private final Zones zones;
     private final RegistryCounters counters;
     private final NextChange nextChange;
@@ -83,6 +85,7 @@ final class Batch implements ServiceObserver {
      */
     Batch(
             EventLoop loop,
+            RisingClock clock,
             Zones zones,
             RegistryCounters counters,
             NextChange nextChange,
@@ -92,6 +95,7 @@ final class Batch implements ServiceObserver {
         this.history = history;
         this.own = own;
         this.loop = loop;
+        this.clock = clock;
         this.zones = zones;
         this.counters = counters;
         this.nextChange = nextChange;
@@ -111,6 +115,11 @@ final class Batch implements ServiceObserver {
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    @Override
+    public RisingClock clock() {
+        return clock;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -70,7 +71,7 @@ public final class Inheritance {
                 : lineage.parentOf(own.service().namespace());
         return parent == null
                 ? own
-                : own.inherit(registry.snapshot(own.service().in(parent)), false);
+                : own.inherit(registry.snapshot(own.service().in(parent)));
     }
 
     /** Lets a service listen to its parent while it has listeners itself. Called on the loop of the shard. */
@@ -127,10 +128,10 @@ public final class Inheritance {
         }
 
         /** The next list of a child that has no instances. */
-        ServiceSnapshot replace(ServiceSnapshot present) {
+        ServiceSnapshot replace(ServiceSnapshot present, RisingClock clock) {
             boolean isChanged = isNew || present.origin() == null;
             isNew = false;
-            return isChanged ? present.inherit(latest, true) : present;
+            return isChanged ? present.inheritNext(latest, clock) : present;
         }
     }
 

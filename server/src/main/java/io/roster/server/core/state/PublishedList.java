@@ -114,13 +114,15 @@ final class PublishedList {
 
         boolean isSelfPreserving = service.isSelfPreserving();
         if (parent != null && service.visible().length == 0) {
-            published = parent.replace(before);
+            published = parent.replace(before, observer.clock());
         } else if (before.origin() != null) {
-            published = before.replacedBy(List.of(service.visible()), service.settings(), isSelfPreserving);
+            published = before.replacedBy(
+                    List.of(service.visible()), service.settings(), isSelfPreserving, observer.clock());
         } else if (delta.size() > 0
                 || before.differsWith(service.settings())
                 || before.isSelfPreserving() != isSelfPreserving) {
-            published = before.next(delta, service::visible, service.settings(), isSelfPreserving, keepLog);
+            published = before.next(
+                    delta, service::visible, service.settings(), isSelfPreserving, keepLog, observer.clock());
         }
         factChanges(published.revision(), change -> observer.onChanged(service, change));
         if (published.revision() == before.revision()) {
@@ -135,7 +137,8 @@ final class PublishedList {
     /** Publishes the list as the registrations are now, whatever was published before. */
     void publishWhole() {
         unpublished = null;
-        published = published.replacedBy(List.of(service.visible()), service.settings(), service.isSelfPreserving());
+        published = published.replacedBy(
+                List.of(service.visible()), service.settings(), service.isSelfPreserving(), observer.clock());
     }
 
     /** Whether consumers saw this in the last published list; must hold for the first change of a batch. */

@@ -18,6 +18,7 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.ServerClock;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -58,6 +59,7 @@ public final class Registry {
     private final CallerLists lists = new CallerLists(this);
     private final InstanceNames instanceNames = new InstanceNames(this);
     private final long epoch;
+    private final ServerClock clock;
 
     /**
      * @param loops one shard is made for each
@@ -67,9 +69,10 @@ public final class Registry {
         this.limits = limits;
         this.traffic = traffic;
         this.epoch = epoch;
+        this.clock = new ServerClock(loops.get(0));
         this.shards = loops.stream()
                 .map(loop -> new RegistryShard(
-                        loop, limits, traffic, counters, nextChange, namesListeners, ownDigests, epoch))
+                        loop, clock.rising(), limits, traffic, counters, nextChange, namesListeners, ownDigests, epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);
     }
@@ -109,6 +112,10 @@ public final class Registry {
 
     public long epoch() {
         return epoch;
+    }
+
+    public ServerClock clock() {
+        return clock;
     }
 
     /** The server's monotonic clock in milliseconds; its origin has no meaning. */

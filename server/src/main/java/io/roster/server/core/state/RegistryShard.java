@@ -13,6 +13,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -58,6 +59,7 @@ public final class RegistryShard {
 
     RegistryShard(
             EventLoop loop,
+            RisingClock clock,
             Limits limits,
             TrafficSettings traffic,
             RegistryCounters counters,
@@ -69,6 +71,7 @@ public final class RegistryShard {
         this.counters = counters;
         this.batch = new Batch(
                 loop,
+                clock,
                 traffic.zones(),
                 counters,
                 nextChange,

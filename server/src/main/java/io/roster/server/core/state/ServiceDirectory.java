@@ -47,6 +47,9 @@ final class ServiceDirectory {
     /** The same for the time of publication; wall clock. Written by the loop. */
     private volatile long publishedFloorMs = System.currentTimeMillis();
 
+    /** The same for {@link ServiceSnapshot#validFromMs}. Written by the loop. */
+    private volatile long validFloorMs;
+
     /**
      * @param observer is told of the changes in all services
      */
@@ -149,7 +152,7 @@ final class ServiceDirectory {
      * The list of a service that is not held: empty, and not older than any list the service may have had. Any thread.
      */
     private ServiceSnapshot empty(ServiceName name) {
-        return ServiceSnapshot.empty(name, epoch, revisionFloor, publishedFloorMs);
+        return ServiceSnapshot.empty(name, epoch, revisionFloor, publishedFloorMs, validFloorMs);
     }
 
     /** Adds a service to the names of existing services; has no effect if it is there already. */
@@ -181,6 +184,7 @@ final class ServiceDirectory {
         // The floors must rise first: a reader that no longer finds the service uses them.
         revisionFloor = Math.max(revisionFloor, service.list().snapshot().revision());
         publishedFloorMs = Math.max(publishedFloorMs, service.list().snapshot().publishedAtMs());
+        validFloorMs = Math.max(validFloorMs, service.list().snapshot().validFromMs());
         boolean wasHeld = services.remove(service.name(), service);
         if (wasHeld) {
             counters.services.addAndGet(-1);

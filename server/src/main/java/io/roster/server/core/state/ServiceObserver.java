@@ -5,12 +5,16 @@ package io.roster.server.core.state;
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 
 /** Receives the changes in the services of a shard. Called on the shard's loop. */
 interface ServiceObserver {
 
     /** The loop of the shard, for its clock and timers. */
     EventLoop loop();
+
+    /** Orders the published lists. */
+    RisingClock clock();
 
     Zones zones();
 

@@ -50,7 +50,7 @@ public final class DnsServer implements DnsHandler {
     private final BooleanSupplier mayMissInstances;
 
     /** The serial number of the zones before the first change: later than that of an earlier run, as a rule. */
-    private final long firstSerial = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+    private final long firstSerial;
 
     /** The cached records of a type. */
     private record RecordsKey(int type, boolean isLocation) {}
@@ -69,6 +69,8 @@ public final class DnsServer implements DnsHandler {
         this.mayMissInstances = mayMissInstances;
         ServiceIndex services = new ServiceIndex(settings.hiddenNamespaces());
         this.registry = registry;
+        this.firstSerial =
+                TimeUnit.MILLISECONDS.toSeconds(registry.clock().rising().nowMs());
         this.settings = settings;
         this.zones = new DnsZones(settings.zone(), services, self);
         this.records = new ServiceRecords(zones, settings);

@@ -17,6 +17,7 @@ import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.model.Zones;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.ManualLoops;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class InstanceClaimsTest {
     private static final ClientInfo INFO = new ClientInfo("test", "10.0.0.1:1", "", "", Map.of(), 0);
 
     private final ServiceState service =
-            new ServiceState(ORDERS, ServiceSnapshot.empty(ORDERS, 1, 1, 0), new IgnoredChanges());
+            new ServiceState(ORDERS, ServiceSnapshot.empty(ORDERS, 1, 1, 0, 0), new IgnoredChanges());
 
     private final List<Client> clients = IntStream.range(0, 3)
             .<Client>mapToObj(number -> new ConnectionBasedClient("client " + number, INFO, 0))
@@ -77,6 +78,13 @@ class InstanceClaimsTest {
     }
 
     private static final class IgnoredChanges implements ServiceObserver {
+        private final RisingClock clock = new RisingClock(new ManualLoops(1).get(0));
+
+        @Override
+        public RisingClock clock() {
+            return clock;
+        }
+
         @Override
         public Zones zones() {
             return TrafficSettings.NONE.zones();

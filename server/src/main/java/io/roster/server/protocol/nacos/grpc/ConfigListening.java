@@ -186,7 +186,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             boolean isResumed =
                     !hasRead && named.stream().anyMatch(each -> !each.md5().isEmpty());
             session = new ListenerSession(
-                    connectionId, context.shared().admin().members().wallClockMs(), isResumed);
+                    connectionId, context.shared().registry().clock().rising().nowMs(), isResumed);
         }
         this.caller = caller;
         Predicate<ConfigKey> readable = configs.readable(caller);

@@ -6,6 +6,7 @@ import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.grpc.EncodedMessage;
@@ -21,6 +22,7 @@ final class EncodedServiceInfo implements LargeValue {
     static final int MAX_BYTES = (10 << 20) - (64 << 10);
 
     private final ServiceSnapshot snapshot;
+    private final RisingClock clock;
     private final View view;
     private final String pushId;
     private final EncodedMessage rest;
@@ -34,8 +36,9 @@ final class EncodedServiceInfo implements LargeValue {
      * @param pushId a unique id, which the acknowledgement of this list contains
      * @param rest the fields of the list without its clusters, and the two braces that end it and the message around it
      */
-    EncodedServiceInfo(ServiceSnapshot snapshot, View view, String pushId, byte[] rest) {
+    EncodedServiceInfo(ServiceSnapshot snapshot, RisingClock clock, View view, String pushId, byte[] rest) {
         this.snapshot = snapshot;
+        this.clock = clock;
         this.view = view;
         this.pushId = pushId;
         this.rest = EncodedMessage.shared(rest);
@@ -78,7 +81,7 @@ final class EncodedServiceInfo implements LargeValue {
 
     /** The list as a push to a subscriber of these clusters. */
     EncodedMessage pushTo(String clusters) {
-        long timeMs = snapshot.validAtMs(System.currentTimeMillis());
+        long timeMs = snapshot.validAtMs(clock.nowMs());
         Push last = clusters.isEmpty() ? shared : null;
         if (last != null && last.timeMs() == timeMs) {
             return last.message();
@@ -94,7 +97,7 @@ final class EncodedServiceInfo implements LargeValue {
     /** The list as the response to a request for these clusters. */
     EncodedMessage answer(String type, String clusters) {
         // The push that follows a subscription must be newer, or clients log a warning.
-        long timeMs = snapshot.validAtMs(System.currentTimeMillis() - 1);
+        long timeMs = snapshot.validAtMs(clock.nowMs() - 1);
         return message(
                 type,
                 "{\"resultCode\":200,\"errorCode\":0,\"message\":\"success\",\"success\":true,",

@@ -61,7 +61,8 @@ public final class NacosServices {
                 configWatches,
                 new NacosDecoder(registryLimits),
                 kinds,
-                new ServiceInfoEncoder(requestIds, registryLimits),
+                new ServiceInfoEncoder(
+                        requestIds, registryLimits, shared.registry().clock().rising()),
                 requestIds);
         this.dispatcher = new RequestDispatcher(context, maxMessageBytes);
         shared.startupGrace().whenOver(() -> keepAlives.values().forEach(SessionKeepAlive::endStartupGrace));

@@ -6,6 +6,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.push.Encoder;
@@ -22,13 +23,15 @@ final class ServiceInfoEncoder implements Encoder {
 
     private final Supplier<String> pushIds;
     private final Limits limits;
+    private final RisingClock clock;
 
     /**
      * @param pushIds creates ids that are unique among the messages of this server
      */
-    ServiceInfoEncoder(Supplier<String> pushIds, Limits limits) {
+    ServiceInfoEncoder(Supplier<String> pushIds, Limits limits, RisingClock clock) {
         this.pushIds = pushIds;
         this.limits = limits;
+        this.clock = clock;
     }
 
     /** The key of an encoded list among the values derived from its snapshot. */
@@ -55,6 +58,6 @@ final class ServiceInfoEncoder implements Encoder {
         byte[] list = NacosJson.object(info::writeWithoutClusters);
         byte[] rest = Arrays.copyOfRange(list, 1, list.length + 1);
         rest[rest.length - 1] = '}';
-        return new EncodedServiceInfo(snapshot, view, pushIds.get(), rest);
+        return new EncodedServiceInfo(snapshot, clock, view, pushIds.get(), rest);
     }
 }

@@ -6,6 +6,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.push.Encoder;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param isHealthyOnly whether the client has requested only healthy instances
  * @param ids creates the ids of the datagrams
  */
-record UdpEncoder(String clusters, boolean isHealthyOnly, long cacheMs, Limits limits, LongSupplier ids)
+record UdpEncoder(
+        String clusters, boolean isHealthyOnly, long cacheMs, Limits limits, LongSupplier ids, RisingClock clock)
         implements Encoder {
 
     private static final int COMPRESSED_FROM = 1_024;
@@ -70,7 +72,7 @@ record UdpEncoder(String clusters, boolean isHealthyOnly, long cacheMs, Limits l
         ServiceInfo info = ServiceInfo.of(snapshot, wanted, clusters, cacheMs, limits);
         byte[] list = NacosJson.object(json -> {
             json.writeStringField("clusters", clusters);
-            json.writeNumberField("lastRefTime", snapshot.validAtMs(System.currentTimeMillis()));
+            json.writeNumberField("lastRefTime", snapshot.validAtMs(clock.nowMs()));
             info.writeWithoutClusters(json);
         });
         byte[] frame = NacosJson.object(json -> {

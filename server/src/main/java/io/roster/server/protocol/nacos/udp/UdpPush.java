@@ -136,7 +136,12 @@ public final class UdpPush implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(target.address(), target.port());
         UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), reserved);
         UdpEncoder encoder = new UdpEncoder(
-                target.clusters(), target.view().healthyOnly(), switches.cacheMs(), limits, serial::incrementAndGet);
+                target.clusters(),
+                target.view().healthyOnly(),
+                switches.cacheMs(),
+                limits,
+                serial::incrementAndGet,
+                fanout.clock());
         subscription.start(
                 fanout.open(client, encoder, subscription),
                 target.service(),

@@ -144,7 +144,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         this.call = call;
         this.versions = new WatchedVersions(memory);
         this.secrets = new WatchedSecrets(configs.delivery(), caller);
-        this.openedAtMs = context.shared().operator().server().members().wallClockMs();
+        this.openedAtMs = context.shared().registry().clock().rising().nowMs();
     }
 
     @Override

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.loop.ManualLoops;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +17,8 @@ class EncodedServiceInfoTest {
 
     private static EncodedServiceInfo ofLength(int bytes) {
         return new EncodedServiceInfo(
-                ServiceSnapshot.empty(new ServiceName("public", "DEFAULT_GROUP", "orders"), 1, 0, 0),
+                ServiceSnapshot.empty(new ServiceName("public", "DEFAULT_GROUP", "orders"), 1, 0, 0, 0),
+                new RisingClock(new ManualLoops(1).get(0)),
                 View.ALL,
                 "1",
                 new byte[bytes]);

@@ -100,21 +100,45 @@ class SubscriptionTest {
             provider.register("orders", "10.0.0.1");
         }
         long first = lastRefTime(query(false));
-        while (System.currentTimeMillis() <= first + 10) {
-            Thread.onSpinWait();
-        }
+        server.loops.advance(10);
 
         long subscribed = lastRefTime(consumer.subscribe("orders", ""));
 
-        assertThat(subscribed).isGreaterThan(first).isLessThanOrEqualTo(System.currentTimeMillis());
+        assertThat(subscribed)
+                .isGreaterThan(first)
+                .isLessThanOrEqualTo(server.loops.get(0).wallClockMs());
         assertThat(lastRefTime(consumer.received().get(0))).isGreaterThanOrEqualTo(subscribed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void lastRefTimeRisesThroughAJumpOfTheClockAndItsCorrection(long jumpMs) {
+        long last = lastRefTime(consumer.subscribe("orders", ""));
+        for (long stepMs : List.of(jumpMs, -jumpMs)) {
+            server.loops.setWallClock(stepMs);
+            server.loops.advance(2_000);
+            provider.register("orders", stepMs > 0 ? "10.0.0.1" : "10.0.0.2");
+
+            List<String> pushes = pushes(consumer);
+            long pushed = lastRefTime(pushes.get(pushes.size() - 1));
+            assertThat(pushed)
+                    .isGreaterThan(last)
+                    .isGreaterThanOrEqualTo(server.loops.get(0).wallClockMs());
+            last = pushed;
+        }
+
+        // The service is dropped from memory and created again.
+        consumer.ask("SubscribeServiceRequest", "{\"serviceName\":\"orders\",\"subscribe\":false}");
+        provider.ask("InstanceRequest", "{\"serviceName\":\"orders\",\"type\":\"deregisterInstance\"}");
+        server.loops.advance(10);
+        assertThat(lastRefTime(query(false))).isGreaterThan(last);
     }
 
     @Test
     void noListLooksNewerThanALaterOne() {
         provider.register("orders", "10.0.0.1");
         ServiceSnapshot earlier = server.registry.snapshot(ORDERS);
-        long answered = earlier.validAtMs(System.currentTimeMillis() + 60_000);
+        long answered = earlier.validAtMs(server.loops.get(0).wallClockMs() + 60_000);
 
         provider.register("orders", "10.0.0.2");
 

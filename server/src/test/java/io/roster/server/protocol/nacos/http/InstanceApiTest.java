@@ -207,7 +207,7 @@ class InstanceApiTest {
                 .json()
                 .findValue("lastRefTime")
                 .asLong();
-        while (System.currentTimeMillis() <= first) {
+        while (System.currentTimeMillis() <= first + 10) {
             Thread.onSpinWait();
         }
 

@@ -121,6 +121,20 @@ class UdpPushTest {
     }
 
     @Test
+    void aListAfterTheClockWasSetBackIsNotOlder() throws IOException {
+        loops.setWallClock(3_600_000);
+        loops.advance(2_000);
+        long aheadMs = loop.wallClockMs();
+        loops.setWallClock(-3_600_000);
+        loops.advance(2_000);
+        subscribe();
+        publish(1);
+
+        JsonNode list = JSON.readTree(frame(receive()).get("data").asText());
+        assertThat(list.get("lastRefTime").asLong()).isGreaterThan(aheadMs);
+    }
+
+    @Test
     void aChangeIsSentAsOneDatagramWithTheWholeList() throws IOException {
         subscribe();
         publish(1);

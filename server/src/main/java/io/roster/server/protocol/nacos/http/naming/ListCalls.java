@@ -75,7 +75,7 @@ final class ListCalls extends NacosCalls {
 
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
         shared.queries().overHttp().increment();
-        long nowMs = System.currentTimeMillis();
+        long nowMs = shared.registry().clock().rising().nowMs();
         ServiceSnapshot snapshot = registry.lists()
                 .query(
                         service,
