@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The wall clock can jump, so each class that reads it or a file's time is classified here. Measure a duration with
+ * {@code EventLoop.nowMs}, order with the {@code RisingClock}, and expire stored data with {@code ServerClock.olderThan}.
+ */
+@Tag("server")
+class WallClockUsesTest {
+
+    private static final Pattern READS = Pattern.compile(String.join(
+            "|",
+            "java\\.lang\\.System\\.currentTimeMillis\\(\\)",
+            "java\\.time\\.\\w+\\.(now|system\\w*Zone|systemUTC)\\(.*",
+            "java\\.time\\.(Clock|InstantSource)\\.system\\(.*",
+            "java\\.util\\.(Date\\.<init>|Calendar\\.getInstance)\\(\\)",
+            "java\\..*\\.(lastModified|lastModifiedTime|getLastModifiedTime|creationTime)\\(.*",
+            "io\\.roster\\..*\\.wallClockMs\\(\\)"));
+
+    /** They show a time to people, search by one, or make a name unique with it. */
+    private static final String LABELS = """
+            AuditCommand ClientCalls ConfigTransferCalls CopyClients DiagnosisCommands DiscoveryStream DrainCalls
+            Explainer FailedCalls Fanout Handshake Histories HttpConnections InstanceCalls LogLine LogPreparation Main
+            NacosConnection Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
+            RolloutChecks ServerBase ServiceDirectory ServiceSnapshot SetupBody SnapshotStore Timeline UdpPush
+            WatchCommand WatchStream WriteLogCommands
+            """;
+
+    /** They provide the clocks. */
+    private static final String CLOCKS = "ClockFile Cluster EventLoop Members Membership RisingClock ServerClock";
+
+    /** They expire or order something, and the named test lets the clock jump. */
+    private static final String GUARDED = String.join(
+            " ",
+            // HistoryAgeTest
+            "ConfigOperations",
+            // ClockJumpTest
+            "Claims",
+            // SlowStartTest
+            "DurableStore LogApplier RegistryUpdater SlowStarts",
+            // RolloutClockTest
+            "LocalEvidence",
+            // PlanTimesTest, WriteLogTest
+            "ClientMoves ClientSender Moves SharedPlan",
+            // AuditStoreTest
+            "AuditLog",
+            // SamplesTest
+            "OverviewCalls");
+
+    /** They compare with a time from outside the process, and have no other source for it. */
+    private static final String FOREIGN_TIMES = String.join(
+            " ",
+            // Credentials expire by the time of their issuer.
+            "AccessControl IssuedToken Issuers SingleSignOn",
+            // A conflict is resolved by the timestamps of two registries.
+            "ConfigMirror",
+            // A restore begins a range of revisions above those of its backup.
+            "DurableFiles",
+            // The length of a downtime chooses between two replicas, and never discards the only one.
+            "SavedCopies",
+            // Only files that no version refers to are deleted by their age.
+            "ContentStore",
+            // A file's time only shows that it has changed.
+            "FileWatcher JournalFile");
+
+    @Test
+    void eachClassThatReadsTheWallClockIsClassified() throws IOException {
+        Set<String> readers;
+        try (Stream<Path> files = Files.walk(Path.of("target/classes/io/roster/server"))) {
+            readers = files.filter(file -> file.toString().endsWith(".class"))
+                    .flatMap(WallClockUsesTest::imported)
+                    .filter(WallClockUsesTest::readsWallClock)
+                    .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+        assertThat(readers).as("the rule finds calls and method references").contains("EventLoop", "Claims");
+
+        Stream.of(LABELS, CLOCKS, GUARDED, FOREIGN_TIMES)
+                .flatMap(Pattern.compile("\\s+")::splitAsStream)
+                .forEach(readers::remove);
+
+        assertThat(readers)
+                .as("classes that read the wall clock and are not classified")
+                .isEmpty();
+    }
+
+    /** One class without those that it uses: all together need hundreds of megabytes. */
+    private static Stream<JavaClass> imported(Path file) {
+        return ArchConfiguration.withThreadLocalScope(configuration -> {
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter().importPath(file).stream();
+        });
+    }
+
+    private static boolean readsWallClock(JavaClass type) {
+        return type.getCodeUnitAccessesFromSelf().stream()
+                .<AccessTarget>map(access -> access.getTarget())
+                .anyMatch(target -> READS.matcher(target.getFullName()).matches());
+    }
+}
