@@ -486,8 +486,8 @@ export const chinese = {
     '数据密钥也会被复制，目标的客户端必须能够解密它。',
   'The drain of {0} has ended.': '{0} 的流量摘除已结束。',
   'The effect has changed. Check it and confirm again.': '影响已变化。请检查后重新确认。',
-  'The file is an export of this console or of Nacos, or a MySQL dump of Nacos.':
-    '文件可以是本控制台或 Nacos 的导出文件，也可以是 Nacos 的 MySQL 转储。',
+  'The file is an export of this console or of Nacos, or a database dump of Nacos.':
+    '文件可以是本控制台或 Nacos 的导出文件，也可以是 Nacos 的数据库转储。',
   'The instance is no longer registered.': '该实例已不在注册表中。',
   'The list at an earlier time': '某一时刻的列表',
   'The list has not changed since {0}.': '自 {0} 以来列表没有变化。',

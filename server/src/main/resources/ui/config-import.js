@@ -88,7 +88,7 @@ export function Import({ onClose, onDone }) {
     if (edit === edits.current) setPreview({ request, result });
   };
   return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>
-    <p class="soft">${t('The file is an export of this console or of Nacos, or a MySQL dump of Nacos.')}
+    <p class="soft">${t('The file is an export of this console or of Nacos, or a database dump of Nacos.')}
       ${' '}${t('All its configurations are published together, or none.')}</p>
     <div class="config-form" onInput=${discard}><${Form} submit=${submit} button=${t('Preview')}>
       <label>${t('File')}<input name="file" type="file" accept=".zip,.sql" required /></label>

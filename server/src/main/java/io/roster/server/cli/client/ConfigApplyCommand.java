@@ -30,7 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Publishes the changed files of a directory atomically. Stops at a manual change.")
 final class ConfigApplyCommand extends ServerCommand {
 
-    @Parameters(paramLabel = "DIR", description = "A directory with files named NAME or GROUP/NAME.")
+    @Parameters(
+            paramLabel = "DIR",
+            description = "A directory with files named NAME or GROUP/NAME. Its .rosterignore excludes files.")
     private Path directory = Path.of("");
 
     @Mixin

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code config import}. */
 @Command(
-        description = "Imports a Roster or Nacos export, a directory or a MySQL dump atomically: all configurations"
+        description = "Imports a Roster or Nacos export, a directory or a database dump atomically: all configurations"
                 + " are published, or none.")
 final class ConfigImportCommand extends ServerCommand {
     @Parameters(paramLabel = "FILE", description = "A zip file, a directory, or a dump of Nacos's table config_info.")
