@@ -12,6 +12,7 @@ export default {
   UNKNOWN_NAMESPACE: '未知命名空间 {0}{1}；发布时会创建它',
   CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',
   BYTE_ORDER_MARK: '内容以字节顺序标记（BOM）开头，部分应用无法读取',
+  MERGE_CONFLICT: '此处开始有未解决的合并冲突',
   DATA_KEY_DROPPED: '明文将替换加密配置，其数据密钥会被丢弃',
   SEALED_VALUES_DROPPED: '当前内容包含密封值，而新内容没有',
   OLD_DATA_KEY: '该配置已加密，客户端会用旧的数据密钥解密此文本',

@@ -111,6 +111,12 @@ public final class ConfigCheck {
         } else if (encryption != null) {
             warnings.add(encryption);
         }
+        Sentence conflict = ConflictMarkers.problem(content);
+        if (conflict != null && isStrict) {
+            return new Result(attributes(), "", conflict, warnings);
+        } else if (conflict != null) {
+            warnings.add(conflict);
+        }
         if (!hasSyntax()) {
             return new Result(attributes(), "", Sentence.EMPTY, warnings);
         }

@@ -13,6 +13,7 @@ public enum ConfigText implements Template {
     UNKNOWN_NAMESPACE("unknown namespace {0}{1}; publishing creates it"),
     CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),
     BYTE_ORDER_MARK("the content starts with a byte order mark, which some applications cannot read"),
+    MERGE_CONFLICT("an unresolved merge conflict starts here"),
     DATA_KEY_DROPPED("plain text replaces an encrypted configuration, and its data key is dropped"),
     SEALED_VALUES_DROPPED("the current content has sealed values, and the new one has none"),
     OLD_DATA_KEY("the configuration is encrypted, so clients will decrypt this text with the old data key");
