@@ -16,6 +16,7 @@ export default {
   QUOTED: '“{0}”',
   ONLY_NAME_CHARACTERS: '仅限字母、数字和 {0}',
   KEY_CHARACTERS: 'ASCII 字母、数字和 _ : . -',
+  NOT_DOTS: '除 . 和 .. 以外的名称',
   ACCOUNT_CHARACTERS: '1 到 128 个字母、数字和 . _ @ : / + -，不能是 anybody 或 nobody',
   NOT_BLANK: '非空文本',
   NEW_PASSWORD: '新用户的密码',

@@ -17,6 +17,7 @@ public enum ErrorText implements Template {
     QUOTED("\"{0}\""),
     ONLY_NAME_CHARACTERS("only letters, digits and {0}"),
     KEY_CHARACTERS("ASCII letters, digits and _ : . -"),
+    NOT_DOTS("a name other than . and .."),
     ACCOUNT_CHARACTERS("1 to 128 letters, digits and . _ @ : / + -, not anybody or nobody"),
     NOT_BLANK("a text that is not blank"),
     NEW_PASSWORD("a password for a new user"),

@@ -41,6 +41,14 @@ public enum MigrationText implements Template {
     MIXED_KINDS("one side has persistent instances and the other one ephemeral ones; Nacos allows only one kind"),
     GRAY_UNSUPPORTED("the source cannot have gray version {0}"),
     CANNOT_BE_SENT("{0} of them cannot be sent; they follow a DNS name or an address server"),
+    AI_REGISTRY("the AI registry (MCP, A2A)"),
+    LOCKS("distributed locks"),
+    UNSERVED_CLIENTS(
+            "{0} of them use {1}, which Roster does not serve, such as {2}; the cut-over leaves them there, so keep Nacos running for them"),
+    UNSERVED_DATA(
+            "the group {0} has data of {1}; it is copied, but Roster does not serve that API, so keep Nacos running for it"),
+    CLIENTS_MUST_STAY(
+            "{0} clients must stay there, because Roster does not serve {1}; all else is ready (expected: force, and keep Nacos running for them)"),
     CANNOT_BE_COUNTED("they cannot be counted or sent: {0}"),
     LOGIN_ONLY_THERE("Roster needs no login, so no user is copied (expected: the setting users)"),
     LOGIN_ONLY_HERE("Roster needs a login, which the clients of the source may lack"),

@@ -21,6 +21,7 @@ import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.NewNames;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.ReturningListeners;
@@ -298,6 +299,7 @@ public final class ConfigOperations {
 
     private void executeAudited(
             Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
+        NewNames.check(all(), command);
         secretChecks.executeIfAccepted(caller, command, store, Ack.keyed(ack.requestKey(), outcome -> {
             List<String> details = new ArrayList<>(AuditDetails.of(command));
             details.removeIf(detail -> detail.endsWith(' ' + subject));

@@ -14,6 +14,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.NewNames;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.outcome.Ack;
@@ -128,6 +129,7 @@ public final class SecretChecks {
 
     /** The same check for a command that is not executed. */
     public CompletableFuture<?> dryRun(Caller caller, ConfigCommand command) {
+        NewNames.check(configs.all(), command);
         return check(caller, configs.withAttributes(command));
     }
 

@@ -117,7 +117,10 @@ public final class ClientMoves {
             // one.
             for (ClientSource.Remote client :
                     Objects.requireNonNullElse(clients.all(), List.<ClientSource.Remote>of())) {
-                places.addAll(client.address() == null ? clients.registrations(client) : List.of());
+                places.addAll(
+                        client.address() == null && client.unserved() == null
+                                ? clients.registrations(client)
+                                : List.of());
             }
             long untilMs = own.members().wallClockMs() + TimeUnit.MINUTES.toMillis(minutes);
             ClientSender.awaitBridges(own, moves.shared(), moves.change(plan -> {

@@ -9,6 +9,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.security.Account;
 import io.roster.server.security.UserRole;
 import io.roster.server.text.Text;
@@ -25,8 +26,23 @@ public interface ClientSource {
      * @param server the one that it is connected to
      * @param address only set if it sends heartbeats; it may then stand for a copy
      * @param version its language and version
+     * @param unserved what it uses and Roster does not offer; such a client cannot be sent
      */
-    record Remote(String id, String server, @Nullable String address, String version, boolean canBeSent) {}
+    record Remote(
+            String id,
+            String server,
+            @Nullable String address,
+            String version,
+            boolean canBeSent,
+            @Nullable UnservedFeature unserved) {
+        public Remote {
+            canBeSent &= unserved == null;
+        }
+
+        public Remote(String id, String server, @Nullable String address, String version, boolean canBeSent) {
+            this(id, server, address, version, canBeSent, null);
+        }
+    }
 
     /** One registration of a client. */
     record Place(ServiceName service, InstanceKey key) {

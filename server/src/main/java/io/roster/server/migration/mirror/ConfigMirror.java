@@ -17,6 +17,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
+import io.roster.server.config.NewNames;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.durable.ChangeJournal;
 import io.roster.server.durable.Subjects;
@@ -234,6 +235,7 @@ final class ConfigMirror extends Item {
                     gray.isEmpty() && entry != null && !entry.grays().isEmpty()));
             return;
         }
+        NewNames.check(own.configs().configs(), key);
         List<ConfigCommand> commands = new ArrayList<>();
         if (entry == null && gray.isEmpty() && mirror.plan().getOptions().getHistory()) {
             List<Version> earlier = configs.history(key, MAX_HISTORY_LENGTH).stream()

@@ -4,8 +4,11 @@ package io.roster.server.migration.mirror;
 
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Text;
+import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +25,14 @@ final class FinishChecker {
     static void check(MoveStatus status, @Nullable SourceMirror mirror) {
         checkKnown("the number of clients there", status.getClientsThereUnknown());
         checkKnown("the number of clients here", status.getClientsHereUnknown());
-        if (status.getClientsThere() > 0 && status.getClientsHere() > 0) {
+        Source source = mirror == null ? null : mirror.source();
+        boolean isOnBothSides = status.getClientsThere() > 0 && status.getClientsHere() > 0;
+        List<UnservedFeature> staying = isOnBothSides && source != null ? unserved(source) : List.of();
+        if (isOnBothSides && status.getClientsThere() > staying.size()) {
             throw RegistryException.precondition(
                     MigrationText.CLIENTS_ON_BOTH_SIDES.of(status.getClientsThere(), status.getClientsHere()));
         }
         Moves.checkEqual(status, false);
-        Source source = mirror == null ? null : mirror.source();
         if (mirror == null || source == null) {
             throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());
         }
@@ -47,6 +52,23 @@ final class FinishChecker {
                     throw RegistryException.precondition("clients there use " + Text.shown(name.toString())
                             + ", which has not been copied yet (expected: no difference, or force)");
                 });
+        // Last, because force skips all other checks.
+        if (!staying.isEmpty()) {
+            throw RegistryException.precondition(MigrationText.CLIENTS_MUST_STAY.of(
+                    staying.size(), staying.get(0).text()));
+        }
+    }
+
+    /** One element for each client that Roster cannot serve. */
+    private static List<UnservedFeature> unserved(Source source) {
+        try {
+            return Stream.ofNullable(source.clients().all())
+                    .flatMap(List::stream)
+                    .flatMap(client -> Stream.ofNullable(client.unserved()))
+                    .toList();
+        } catch (IOException failure) {
+            throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());
+        }
     }
 
     private static void checkKnown(String what, String whyUnknown) {

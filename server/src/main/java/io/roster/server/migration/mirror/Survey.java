@@ -13,6 +13,7 @@ import io.roster.proto.v1.SourceNamespace;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.NewNames;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Copies;
@@ -24,6 +25,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.durable.Namespaces;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.security.Account;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
@@ -221,6 +223,7 @@ final class Survey {
         Set<ServiceName> theirs = Sets.union(source.services(namespace), used);
 
         counts.setServices(theirs.size());
+        surveyGroups(namespace, theirs.stream().map(ServiceName::group));
         for (ServiceName service :
                 new TreeSet<>(Sets.union(theirs, own.services(namespace).collect(Collectors.toSet())))) {
             Sentence subject = CommonText.SERVICE.of(service);
@@ -246,6 +249,18 @@ final class Survey {
                         counts);
             }
         }
+    }
+
+    private void surveyGroups(String namespace, Stream<String> groups) {
+        groups.distinct().sorted().forEach(group -> {
+            UnservedFeature feature = UnservedFeature.ofGroup(group);
+            if (feature != null) {
+                add(
+                        Kind.KIND_DIFFERENCE,
+                        CommonText.NAMESPACE.of(namespace),
+                        MigrationText.UNSERVED_DATA.of(group, feature.text()));
+            }
+        });
     }
 
     private void surveySettings(ServiceName service, ServiceSettings there) {
@@ -314,6 +329,7 @@ final class Survey {
         }
         Set<ConfigKey> keys = Sets.union(configs.keys(namespace), used);
         counts.setConfigs(keys.size());
+        surveyGroups(namespace, keys.stream().map(ConfigKey::group));
         for (ConfigKey key :
                 new TreeSet<>(Sets.union(keys, own.configKeys(namespace).collect(Collectors.toSet())))) {
             Sentence subject = CommonText.CONFIGURATION.of(key);
@@ -326,7 +342,9 @@ final class Survey {
                     check(subject, () -> new SealedCopyChecker(own, key, gray).checkCopyThere(here, null));
                 }
             });
-            if (keys.contains(key) && check(subject, () -> ConfigMirror.check(own, key))) {
+            if (keys.contains(key)
+                    && check(subject, () -> ConfigMirror.check(own, key))
+                    && check(subject, () -> NewNames.check(own.configs().configs(), key))) {
                 surveyConfig(configs, key, ours, counts);
             }
         }
@@ -376,7 +394,23 @@ final class Survey {
                 String version = result.getClientsCount() < MAX_VERSIONS ? Text.shown(client.version()) : "others";
                 result.putClients(version, result.getClientsOrDefault(version, 0) + 1);
             }
-            long unable = all.stream().filter(client -> !client.canBeSent()).count();
+            for (UnservedFeature feature : UnservedFeature.values()) {
+                List<ClientSource.Remote> users = all.stream()
+                        .filter(client -> client.unserved() == feature)
+                        .toList();
+                if (!users.isEmpty()) {
+                    add(
+                            Kind.KIND_DIFFERENCE,
+                            MigrationText.SOURCE_CLIENTS.of(),
+                            MigrationText.UNSERVED_CLIENTS.of(
+                                    users.size(),
+                                    feature.text(),
+                                    Text.shown(users.get(0).id())));
+                }
+            }
+            long unable = all.stream()
+                    .filter(client -> !client.canBeSent() && client.unserved() == null)
+                    .count();
             if (unable > 0) {
                 add(Kind.KIND_NOTE, MigrationText.SOURCE_CLIENTS.of(), MigrationText.CANNOT_BE_SENT.of(unable));
             }

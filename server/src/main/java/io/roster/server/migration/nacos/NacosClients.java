@@ -24,6 +24,7 @@ import io.roster.server.migration.mirror.Source;
 import io.roster.server.migration.mirror.SourceLoad;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.PermissionText;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.security.Account;
 import io.roster.server.security.Grant;
 import io.roster.server.security.PrincipalView;
@@ -121,6 +122,7 @@ final class NacosClients implements ClientSource {
             for (JsonNode connection : connections) {
                 JsonNode meta = connection.path("metaInfo");
                 String version = text(meta, "version");
+                String module = text(meta.path("labels"), "module");
                 if (!text(meta.path("labels"), "source").equals("cluster") && !version.equals(SourceLoad.APP)) {
                     all.add(new Connection(
                             new Remote(
@@ -128,10 +130,11 @@ final class NacosClients implements ClientSource {
                                     server,
                                     null,
                                     version,
-                                    ClientSource.followsReset(version)),
+                                    ClientSource.followsReset(version),
+                                    UnservedFeature.ofModule(module)),
                             text(meta, "clientIp"),
                             text(meta, "remoteIp"),
-                            text(meta.path("labels"), "module")));
+                            module));
                 }
             }
         }

@@ -4,9 +4,11 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.client.ClientInfo;
 import io.roster.server.protocol.nacos.model.JsonReader;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.transport.grpc.PeerAddress;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The body of a ConnectionSetupRequest. Does not change after {@link #read}. */
 final class SetupBody {
@@ -36,6 +38,12 @@ final class SetupBody {
     /** Whether the client waits for the abilities of the server; clients before 2.4 do not. */
     boolean isAwaitingAbilities() {
         return isAwaitingAbilities;
+    }
+
+    /** What the client wants to use and Roster does not offer, or null. */
+    @Nullable
+    UnservedFeature unserved() {
+        return UnservedFeature.ofModule(labels.getOrDefault("module", ""));
     }
 
     /** The client as operators see it. */

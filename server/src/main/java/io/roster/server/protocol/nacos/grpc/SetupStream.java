@@ -4,10 +4,12 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
+import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.push.Fanout;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.StreamCall;
@@ -84,6 +86,14 @@ final class SetupStream extends StreamCall<InboundPayload> {
         if (!context.shared().clients().open(client)) {
             refuse(context.shared().clients().tooMany(client.info().principal()));
             return;
+        }
+        UnservedFeature unserved = setup.unserved();
+        if (unserved != null) {
+            log.warn(
+                    ClientNetwork.logMarker(client.info().address()),
+                    "{} has connected to use {}, which Roster does not serve. Its calls will fail; point it to a Nacos server",
+                    client,
+                    unserved.text());
         }
         if (setup.isAwaitingAbilities()) {
             out().send(Payloads.of("SetupAckRequest", json -> {
