@@ -77,6 +77,11 @@ final class DumpStatements {
             if (table().name().equals(TABLE) && !rows.isEmpty()) {
                 throw tokens.invalid("a statement deletes rows of " + TABLE, "a dump made after it has run");
             }
+        } else if (tokens.accept("INTO")) {
+            // Such as MERGE, LOAD DATA, or an INSERT with a terminal's colour code before it.
+            if (table().name().equals(TABLE)) {
+                throw tokens.invalid("an unknown statement writes into " + TABLE, "INSERT or COPY");
+            }
         } else if (tokens.is("ROLLBACK") && !rows.isEmpty()) {
             throw tokens.invalid("a transaction is rolled back", "a dump made after it has run");
         } else if (tokens.accept("standard_conforming_strings")) {

@@ -118,6 +118,8 @@ class DumpReaderTest {
                 "('a','G','','1'); update config_info set content='2' where data_id='a' or 1 | unsupported",
                 "('a','G','','1'); insert\u00a0into config_info values (1) | no-break space",
                 "('a','G','','1'); delete from nacos.config_info | deletes rows",
+                "('a','G','','1'); \033[31minsert into config_info values (1) | an unknown statement",
+                "('a','G','','1'); merge into config_info values (1) | an unknown statement",
                 "('a','G','','1'); rollback | rolled back",
                 "('a','G','','1'); replace config_info (id,data_id,group_id,content) values (1,'b','G','1'),(1,'c','G','1') | same id",
                 "('a','G','','1'); insert into config_info values (1) | --complete-insert",
