@@ -445,6 +445,9 @@ class ConfigManagementTest {
                         .get("listened+G+public")
                         .asText())
                 .isEqualTo(md5);
+        String elsewhere = "/v3/admin/cs/listener?ip=127.0.0.1&namespaceId=other";
+        assertThat(server.get(elsewhere).body()).doesNotContain("listened+G");
+        assertThat(server.get(elsewhere + "&all=true").body()).contains("listened+G");
         publish(VERSION_1, "listened", "2");
         assertThat(held.get().body()).startsWith("listened");
         // It still has the old content until it polls again.

@@ -15,7 +15,9 @@ import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ public final class FormReader {
 
     /** Longer than any double with all its digits. */
     private static final int MAX_DECIMAL_LENGTH = 2_048;
+
+    /** Nacos reads one of these on each route and ignores the others, so that a mix-up changes the default namespace. */
+    private static final List<String> NAMESPACE_NAMES = List.of("namespaceId", "tenant", "namespace");
 
     private final NacosDecoder decoder;
 
@@ -46,24 +51,44 @@ public final class FormReader {
      */
     public ServiceName service(Parameters parameters) {
         return decoder.service(
-                parameters.text("namespaceId", ""),
+                namespace(parameters),
                 parameters.text("groupName", ServiceName.DEFAULT_GROUP),
                 parameters.required("serviceName"));
     }
 
     /** The namespace; absent, empty and {@code public} are the same. */
     public String namespace(Parameters parameters) {
-        return decoder.namespace(parameters.text("namespaceId", ""));
+        return Objects.requireNonNullElse(namedNamespace(parameters), ServiceName.DEFAULT_NAMESPACE);
+    }
+
+    /**
+     * The namespace under any of its names; null if the request names none.
+     *
+     * @throws HttpError if it names two
+     */
+    public @Nullable String namedNamespace(Parameters parameters) {
+        String named = null;
+        for (String name : NAMESPACE_NAMES) {
+            String id = namespaceIn(parameters, name);
+            if (named == null) {
+                named = id;
+            } else if (id != null && !id.equals(named)) {
+                throw HttpError.illegal(name, "the request also names the namespace " + named + "; name only one.");
+            }
+        }
+        return named;
+    }
+
+    /** The namespace in one parameter; null if it is absent. */
+    public @Nullable String namespaceIn(Parameters parameters, String name) {
+        String id = parameters.find(name);
+        // Some clients send a missing tenant as "null".
+        return id == null || (name.equals("tenant") && id.equals(NacosDecoder.NULL)) ? null : decoder.namespace(id);
     }
 
     /** Checks the id of a namespace; empty means the default one. */
     public String namespaceId(String id) {
         return decoder.namespace(id);
-    }
-
-    /** The same, with another name of the parameter for clients that do not send {@code namespaceId}. */
-    public String namespace(Parameters parameters, String alias) {
-        return decoder.namespace(parameters.text("namespaceId", parameters.text(alias, "")));
     }
 
     public String group(Parameters parameters) {
@@ -221,8 +246,7 @@ public final class FormReader {
         if (group.isEmpty()) {
             throw HttpError.missing(parameters.has("groupName") ? "groupName" : "group");
         }
-        String tenant = parameters.text("namespaceId", parameters.text("tenant", ""));
-        return ConfigNames.key(decoder, tenant, group, parameters.required("dataId"));
+        return ConfigNames.key(decoder, namespace(parameters), group, parameters.required("dataId"));
     }
 
     /** The group of configurations; empty if none is named. */

@@ -196,7 +196,7 @@ final class ConfigAdminCalls extends NacosCalls {
     /** A page of configurations. Only version 1 contains their contents. */
     void list(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        String namespace = reader.namespace(parameters, "tenant");
+        String namespace = reader.namespace(parameters);
         ConfigSearch search = new ConfigSearch(parameters, configs);
         Page page = Page.of(parameters, PAGE_SIZE);
         // Not a list: a search that waits for its turn must hold little memory.
@@ -299,7 +299,7 @@ final class ConfigAdminCalls extends NacosCalls {
 
     /** The configurations of a namespace, without their contents. */
     void ofNamespace(Exchange exchange) {
-        String namespace = reader.namespace(exchange.parameters(), "tenant");
+        String namespace = reader.namespace(exchange.parameters());
         exchange.data(configs.readable(exchange.caller(), namespace)
                 .map(entry -> item(entry, current(entry), null))
                 .toList());

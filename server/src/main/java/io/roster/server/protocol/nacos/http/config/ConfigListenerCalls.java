@@ -77,12 +77,14 @@ final class ConfigListenerCalls extends NacosCalls {
                 });
     }
 
-    /** The configurations to which the clients of all servers at an address listen. */
+    /** The configurations to which the clients of all servers at an address listen; of one namespace if named. */
     void atAddress(Exchange exchange) {
         configs.authorizeSome(
-                exchange.caller(), Role.OPERATE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
+                exchange.caller(), Role.OPERATE, reader.namespace(exchange.parameters()), exchange.action());
         String address = exchange.parameters().required("ip");
-        Predicate<ConfigKey> readable = configs.readable(exchange.caller());
+        String only = exchange.parameters().flag("all", false) ? null : reader.namedNamespace(exchange.parameters());
+        Predicate<ConfigKey> readable = configs.readable(exchange.caller())
+                .and(key -> only == null || key.namespace().equals(only));
         exchange.answerWhen(configs.listenedAt(address), answers -> {
             Map<String, String> digests = new TreeMap<>();
             received(exchange, answers)

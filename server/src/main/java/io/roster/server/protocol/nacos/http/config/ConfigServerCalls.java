@@ -32,7 +32,7 @@ final class ConfigServerCalls extends NacosCalls {
 
     void capacity(Exchange exchange) {
         String group = FormReader.configGroup(exchange.parameters());
-        String namespace = reader.namespace(exchange.parameters(), "tenant");
+        String namespace = reader.namespace(exchange.parameters());
 
         configs.authorizeSome(exchange.caller(), Role.READ, namespace, exchange.action());
         ConfigQuota quota = configs.all().quota(namespace, group);
@@ -51,7 +51,7 @@ final class ConfigServerCalls extends NacosCalls {
             throw HttpError.missing("quota");
         }
         String group = FormReader.configGroup(parameters);
-        String namespace = reader.namespace(parameters, "tenant");
+        String namespace = reader.namespace(parameters);
         ConfigQuota present = configs.all().quota(namespace, group);
         int most = parameters.number("quota", present == null ? 0 : present.configs(), 0, Integer.MAX_VALUE);
         int bytes = parameters.number(

@@ -69,12 +69,14 @@ final class ConfigTransferCalls extends NacosCalls {
      * The configurations with some ids. One that the caller may not read is left out, as if it did not exist: ids are easy to guess,
      * and a refusal would contain its name.
      *
+     * @param namespace ids of others are left out, too; null if the request names none
      * @throws RegistryException with PERMISSION_DENIED if the caller may read one of them, but lacks the role
      */
-    private List<ConfigEntry> withIds(Exchange exchange, Set<String> ids, Role role) {
+    private List<ConfigEntry> withIds(Exchange exchange, @Nullable String namespace, Set<String> ids, Role role) {
         Predicate<ConfigKey> readable = configs.readable(exchange.caller());
         List<ConfigEntry> found = new ArrayList<>();
-        for (ConfigEntry entry : configs.all().all()) {
+        for (ConfigEntry entry :
+                namespace == null ? configs.all().all() : configs.all().ofNamespace(namespace)) {
             if (entry.current() != null && ids.contains(Long.toString(entry.created())) && readable.test(entry.key())) {
                 configs.authorize(exchange.caller(), role, entry.key(), exchange.action());
                 found.add(entry);
@@ -89,9 +91,12 @@ final class ConfigTransferCalls extends NacosCalls {
         Set<String> ids = ids(parameters);
         List<ConfigEntry> entries = new ArrayList<>();
         if (ids != null) {
-            entries.addAll(withIds(exchange, ids, Role.READ));
+            entries.addAll(withIds(exchange, reader.namedNamespace(parameters), ids, Role.READ));
+            if (entries.stream().map(entry -> entry.key().in("")).distinct().count() < entries.size()) {
+                throw HttpError.illegal("ids", "two namespaces have the same name among them; export each by itself.");
+            }
         } else {
-            String namespace = reader.namespace(parameters, "tenant");
+            String namespace = reader.namespace(parameters);
             String group = FormReader.configGroup(parameters);
             String dataId = parameters.text("dataId", "");
             String app = parameters.text("appName", "");
@@ -164,7 +169,7 @@ final class ConfigTransferCalls extends NacosCalls {
 
     /** Publishes all configurations of a zip file, or none. */
     void importAll(Exchange exchange) {
-        String namespace = reader.namespace(exchange.parameters(), "namespace");
+        String namespace = reader.namespace(exchange.parameters());
         configs.authorizeSome(exchange.caller(), Role.WRITE, namespace, exchange.action());
         byte[] archive = exchange.takeBody();
         if (archive.length == 0) {
@@ -202,11 +207,34 @@ final class ConfigTransferCalls extends NacosCalls {
         exchange.data(exchange.api() == NacosApi.WRAPPED ? data : new ErrorCode.Reply(200, null, data));
     }
 
+    /**
+     * The namespaces of a copy.
+     *
+     * @param source null if the request names none
+     */
+    private record Ends(@Nullable String source, String target) {}
+
+    /** The usual parameter names the target, unless another one does; then it names the source. */
+    private Ends ends(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        String source = reader.namespaceIn(parameters, "sourceNamespaceId");
+        String target = reader.namespaceIn(parameters, "targetNamespaceId");
+        if (target != null) {
+            return new Ends(source == null ? reader.namedNamespace(parameters) : source, target);
+        }
+        String tenant = reader.namespaceIn(parameters, "tenant");
+        String other = reader.namespaceIn(parameters, "namespaceId");
+        // In version 1 of Nacos, the target is the tenant.
+        if (exchange.api() == NacosApi.VERSION_1 && tenant != null && other != null && !other.equals(tenant)) {
+            return new Ends(source == null ? other : source, tenant);
+        }
+        return new Ends(source, reader.namespace(parameters));
+    }
+
     /** Copies configurations into another namespace; the body names them and their new names. */
     void copy(Exchange exchange) {
-        Parameters parameters = exchange.parameters();
-        String target = reader.namespaceId(
-                parameters.text("targetNamespaceId", parameters.text("namespaceId", parameters.text("tenant", ""))));
+        Ends ends = ends(exchange);
+        String target = ends.target();
         configs.authorizeSome(exchange.caller(), Role.WRITE, target, exchange.action());
         Map<String, Map<String, String>> copies = new HashMap<>();
         try {
@@ -220,9 +248,11 @@ final class ConfigTransferCalls extends NacosCalls {
             throw NacosError.badRequest(ErrorCode.PARAMETER_INVALID, JsonReader.problem(malformed));
         }
 
-        List<ConfigEntry> entries = withIds(exchange, copies.keySet(), Role.READ);
+        List<ConfigEntry> entries = withIds(exchange, ends.source(), copies.keySet(), Role.READ);
         if (entries.isEmpty()) {
-            throw NacosError.badRequest(ErrorCode.NOTHING_SELECTED, "no configuration has one of these ids");
+            throw NacosError.badRequest(
+                    ErrorCode.NOTHING_SELECTED,
+                    "no configuration has one of these ids" + (ends.source() == null ? "" : " in " + ends.source()));
         }
         exchange.answerWhen(transfers.items(entries), items -> {
             List<ConfigArchive.Item> renamed = new ArrayList<>();
@@ -245,12 +275,12 @@ final class ConfigTransferCalls extends NacosCalls {
     /** Removes the configurations with some ids together. */
     void removeAll(Exchange exchange) {
         configs.authorizeSome(
-                exchange.caller(), Role.WRITE, reader.namespace(exchange.parameters(), "tenant"), exchange.action());
+                exchange.caller(), Role.WRITE, reader.namespace(exchange.parameters()), exchange.action());
         Set<String> ids = ids(exchange.parameters());
         if (ids == null) {
             throw HttpError.missing("ids");
         }
-        List<ConfigKey> keys = withIds(exchange, ids, Role.WRITE).stream()
+        List<ConfigKey> keys = withIds(exchange, reader.namedNamespace(exchange.parameters()), ids, Role.WRITE).stream()
                 .map(ConfigEntry::key)
                 .toList();
         exchange.answerWhen(

@@ -76,7 +76,7 @@ final class CatalogCalls extends NacosCalls {
 
     /** All service names by namespace. The key {@code META-INF/services} is the one that Nacos uses. */
     void search(Exchange exchange) {
-        String only = exchange.parameters().find("namespaceId");
+        String only = reader.namedNamespace(exchange.parameters());
         Predicate<String> wanted = pattern(exchange.parameters(), "expr");
         Map<String, List<String>> found = new TreeMap<>();
 
