@@ -3,7 +3,9 @@
 package io.roster.server.transport.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpRequest;
@@ -40,6 +42,9 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
     /** A decoder that gets the body in such slices rejects larger headers of a part before it splits them. */
     private static final int SLICE_BYTES = 64 << 10;
 
+    /** The decoder copies with the allocator of its input, and does not release the copies of some malformed bodies. */
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+
     /**
      * Reads the body of a request; {@link #NONE} if it has another type.
      *
@@ -51,7 +56,7 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
         }
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
-        if (!HttpPostRequestDecoder.isMultipart(request)) {
+        if (!hasBoundary(request)) {
             throw HttpError.invalid("Content-Type: " + TYPE + " has no boundary");
         }
         if (body.length >= 2 * SLICE_BYTES) {
@@ -62,7 +67,16 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
         return decode(request, body, body.length);
     }
 
+    private static boolean hasBoundary(HttpRequest request) {
+        try {
+            return HttpPostRequestDecoder.isMultipart(request);
+        } catch (DecoderException | IndexOutOfBoundsException malformed) {
+            return false;
+        }
+    }
+
     private static Multipart decode(HttpRequest request, byte[] body, int sliceBytes) {
+        ByteBuf whole = new UnpooledHeapByteBuf(HEAP, body, body.length) {};
         HttpPostMultipartRequestDecoder decoder = null;
         try {
             // Without files on the disk. The length of the whole body is limited.
@@ -71,7 +85,7 @@ record Multipart(List<Map.Entry<String, byte[]>> fields, Map<String, byte[]> fil
             for (int at = 0; at < body.length; ) {
                 // The last slice is never short: the decoder must see the closing boundary as a whole.
                 boolean isLast = body.length - at < 2 * sliceBytes;
-                ByteBuf slice = Unpooled.wrappedBuffer(body, at, isLast ? body.length - at : sliceBytes);
+                ByteBuf slice = whole.slice(at, isLast ? body.length - at : sliceBytes);
                 at += slice.readableBytes();
                 decoder.offer(isLast ? new DefaultLastHttpContent(slice) : new DefaultHttpContent(slice));
             }

@@ -3,9 +3,12 @@
 package io.roster.server.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MultipartTest {
 
@@ -26,6 +29,14 @@ class MultipartTest {
                     .isEqualTo(bytes("SKIP"));
             assertThat(form.files().get("second")).as("after %d bytes", length).isEqualTo(bytes(second));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"multipart/form-data; ", "multipart/form-data; boundary"})
+    void aTypeWithoutABoundaryIsRejected(String type) {
+        assertThatExceptionOfType(HttpError.class)
+                .isThrownBy(() -> Multipart.of(type, bytes(file("a", "1"))))
+                .withMessageContaining("no boundary");
     }
 
     private static String file(String name, String content) {
