@@ -35,8 +35,8 @@ public record SealedValue(String text, String keyId, SecretScope scope) {
     public static SealedValue parse(String text) {
         JWEHeader header = jwe(text).getHeader();
         boolean isPrefix = header.getCustomParam(NAME) == null;
-        if (header.getAlgorithm().equals(JWEAlgorithm.DIR)
-                && header.getEncryptionMethod().equals(EncryptionMethod.A256GCM)
+        if (JWEAlgorithm.DIR.equals(header.getAlgorithm())
+                && EncryptionMethod.A256GCM.equals(header.getEncryptionMethod())
                 && header.getCompressionAlgorithm() == null
                 && KEY_ID.matcher(String.valueOf(header.getKeyID())).matches()
                 && header.getCustomParam(NAMESPACE) instanceof String namespace

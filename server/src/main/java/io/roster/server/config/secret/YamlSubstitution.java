@@ -39,6 +39,8 @@ final class YamlSubstitution {
                     out.copy(content, copiedChars, start);
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
+                    // The parser lets a block begin in the column of its key, but not a quoted scalar.
+                    out.write(isBlock(scalar) && beginsLine(content, start) ? " " : "");
                     writeQuoted(scalar, CharBuffer.wrap(content, start, copiedChars), decrypt, out);
                 }
             }
@@ -47,6 +49,14 @@ final class YamlSubstitution {
                     + "a syntax error (expected: valid yaml around sealed values)");
         }
         out.copy(content, copiedChars, content.length());
+    }
+
+    private static boolean beginsLine(String content, int start) {
+        int at = start - 1;
+        while (at >= 0 && content.charAt(at) == ' ') {
+            at--;
+        }
+        return at >= 0 && (content.charAt(at) == '\n' || content.charAt(at) == '\r');
     }
 
     /** An event includes the anchor and the tag, and the last line break of a block. */

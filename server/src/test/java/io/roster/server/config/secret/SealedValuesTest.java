@@ -3,6 +3,7 @@
 package io.roster.server.config.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.roster.server.outcome.RegistryException;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +150,7 @@ class SealedValuesTest {
                 arguments("a.json", "/* \"¶ */ [\"§\"] // ¶", "\"", "/* \"¶ */ [\"\\\"\"] // ¶"),
                 arguments("key.pem", "§\n", "a\\\nä", "a\\\nä\n"),
                 arguments("a.yaml", "a: |\n  §", "b", "a: \"b\"\n"),
+                arguments("a.yaml", "a:\n|\n  §", "b", "a:\n \"b\"\n"),
                 arguments("a.env", "A=§", "$1\\", "A=$1\\"));
     }
 
@@ -187,6 +190,15 @@ class SealedValuesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SealedValues.open(fill("a=§"), "yaml", "a.properties", value -> "b"))
                 .withMessageStartingWith("type: yaml (expected: properties");
+    }
+
+    @Test
+    void aValueWhoseHeaderHasNoAlgorithmIsDamaged() throws Exception {
+        String value = FixedSeal.of(FixedSeal.HEADER.replace("alg", "x").getBytes(StandardCharsets.UTF_8), "a");
+
+        assertThatExceptionOfType(RegistryException.class)
+                .isThrownBy(() -> SealedValue.parse(value))
+                .withMessageContaining("damaged");
     }
 
     @Test
