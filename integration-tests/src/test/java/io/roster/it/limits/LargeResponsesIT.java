@@ -145,7 +145,7 @@ class LargeResponsesIT {
         }
     }
 
-    /** A watch includes contents of up to 64 KiB, and one connection may leave 16 MiB unread. */
+    /** A watch includes contents of up to 64 KiB, and one connection may leave 5 MiB unread. */
     @Test
     void watchesWaitUntilEarlierContentsAreRead() throws IOException {
         String content = "a".repeat(64 << 10);
@@ -155,8 +155,8 @@ class LargeResponsesIT {
                 ValidValues.message(WatchConfigsRequest.getDescriptor()).toByteString());
         try (GrpcPort grpc = new GrpcPort(server.http().port() + 1_000, 32 << 10)) {
             List<GrpcPort.Started> calls = watch.start(grpc, 400);
-            await().atMost(Timeouts.EVENT).until(() -> unreadBytes() > 15 << 20);
-            assertThat(unreadBytes()).isLessThan(17 << 20);
+            await().atMost(Timeouts.EVENT).until(() -> unreadBytes() > 5 << 20);
+            assertThat(unreadBytes()).isLessThan(6 << 20);
             calls.forEach(each -> each.call.request(1));
             for (GrpcPort.Started call : calls) {
                 assertThat(ConfigEvent.parseFrom(call.first.join()).getConfig().getContent())

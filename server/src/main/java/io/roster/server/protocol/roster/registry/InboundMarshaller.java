@@ -29,7 +29,8 @@ public record InboundMarshaller(int maxBytes) implements MethodDescriptor.Marsha
                         RegistryException.exhausted("max-message-bytes", maxBytes, "send smaller batches"));
             }
             try {
-                ElementLimit.check(bytes, ClientMessage.getDescriptor());
+                // A stream handles its messages at once, so their elements need no reservation.
+                long unused = ElementLimit.check(bytes, ClientMessage.getDescriptor());
             } catch (RegistryException refusal) {
                 return new InboundMessage.Malformed(requestIdIn(bytes), refusal);
             }
