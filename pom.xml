@@ -73,6 +73,7 @@ SPDX-License-Identifier: Apache-2.0
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.84</bouncycastle.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
@@ -308,6 +309,11 @@ SPDX-License-Identifier: Apache-2.0
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -175,6 +175,12 @@ SPDX-License-Identifier: Apache-2.0
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Runs in child processes of ParserFuzzTest. -->
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Makes certificates, which the JDK reads but does not write. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -111,6 +111,25 @@ class ConcurrentContentsIT {
         }
     }
 
+    /** The content is six times as large in JSON, and the Raft log has 11 MiB of the direct memory. */
+    @Test
+    void aServerKeepsRunningAtItsLimitOfDirectMemory(@TempDir Path folder) throws Exception {
+        try (SmallServer server = new SmallServer(SmallServer.users(folder), "-XX:MaxDirectMemorySize=24m");
+                Decoders clients = new Decoders(server.http())) {
+            ByteString escaped = Filler.repeating("a", "\1", "").of(2_500_000);
+            assertThat(clients.publish(Decoder.PROTOBUF_OVER_HTTP, "escaped", escaped)
+                            .kind())
+                    .isEqualTo(Response.Kind.ACCEPTED);
+
+            assertThat(clients.read(Decoder.JSON, "escaped").kind()).isEqualTo(Response.Kind.FAILED);
+
+            assertThat(server.errors()).anyMatch(line -> line.contains("direct"));
+            awaitIdle(server.http());
+            assertThat(clients.read(Decoder.PROTOBUF, "escaped").kind()).isEqualTo(Response.Kind.ACCEPTED);
+            server.http().createData();
+        }
+    }
+
     private void writeAndRead(HttpPort http, int bytes) throws Exception {
         try (Decoders clients = new Decoders(http)) {
             List<Callable<Response>> requests = new ArrayList<>();
