@@ -28,8 +28,7 @@ record AuthFilter(AccessControl access) {
     boolean isKnown(Exchange exchange) {
         String token = exchange.api().token(exchange);
         if (token == null) {
-            X509Certificate certificate = Connections.certificate(exchange.channel());
-            return certificate != null && access.authenticateCertificate(certificate) != null;
+            return ofCertificate(exchange) != null;
         }
         try {
             Principal unused = access.authenticateToken(token);
@@ -82,7 +81,7 @@ record AuthFilter(AccessControl access) {
         }
         Principal principal = null;
         try {
-            principal = token == null ? null : authenticateToken(exchange, token);
+            principal = token == null ? ofCertificate(exchange) : authenticateToken(exchange, token);
         } catch (RegistryException refusal) {
             // Recorded in the audit log.
         }
@@ -100,9 +99,13 @@ record AuthFilter(AccessControl access) {
                     logins.verify(password.user(), password.password(), exchange.host()),
                     principal -> proceed(exchange, route, principal));
         } else {
-            X509Certificate certificate = Connections.certificate(exchange.channel());
-            proceed(exchange, route, certificate == null ? null : access.authenticateCertificate(certificate));
+            proceed(exchange, route, ofCertificate(exchange));
         }
+    }
+
+    private @Nullable Principal ofCertificate(Exchange exchange) {
+        X509Certificate certificate = Connections.certificate(exchange.channel());
+        return certificate == null ? null : access.authenticateCertificate(certificate);
     }
 
     private Principal authenticateToken(Exchange exchange, String token) {
