@@ -14,8 +14,10 @@ import io.grpc.stub.StreamObserver;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.LoginResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +35,19 @@ final class LoggingInTest {
     private long lifetimeMs = 10_000;
     private boolean isRefusing;
 
+    /** Tests the header of each call. */
+    private Predicate<String> isRejected = header -> false;
+
     LoggingInTest() {
         ServerInterceptor noting = new ServerInterceptor() {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
                 sentCredentials.add(call.getMethodDescriptor().getBareMethodName() + " " + headers.get(AUTHORIZATION));
+                if (isRejected.test(String.valueOf(headers.get(AUTHORIZATION)))) {
+                    call.close(Status.UNAUTHENTICATED, new Metadata());
+                    return new ServerCall.Listener<>() {};
+                }
                 return next.startCall(call, headers);
             }
         };
@@ -118,6 +127,43 @@ final class LoggingInTest {
         isRefusing = false;
         network.advance(LOGIN_RETRY_MS);
         assertThat(logins).hasSize(4);
+    }
+
+    @Test
+    void callsWithATokenThatIsRejectedEarlyShareOneNewLogin() {
+        RosterClient client = deployer();
+        isRejected = "Bearer token-1"::equals;
+        var first = client.getServicesAsync("");
+        var second = client.getServicesAsync("");
+        network.advance(1_000);
+        assertThat(first).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(logins).hasSize(2);
+        assertThat(sentCredentials).containsOnlyOnce("Connect Bearer token-1").doesNotContain("Connect Bearer token-2");
+    }
+
+    @Test
+    void aCallFailsIfItsNewTokenIsRejectedToo() {
+        RosterClient client = deployer();
+        isRejected = header -> true;
+        var call = client.getServicesAsync("");
+        network.advance(1_000);
+        assertThat(call).failsWithin(Duration.ofSeconds(30));
+        assertThat(logins).hasSize(2);
+    }
+
+    @Test
+    void rejectedCallsAddNoLoginsWithAFormerPassword() {
+        RosterClient client = deployer();
+        isRejected = header -> true;
+        isRefusing = true;
+        for (int second = 0; second < 9; second++) {
+            var call = client.getServicesAsync("");
+            network.advance(1_000);
+            assertThat(call).failsWithin(Duration.ofSeconds(30));
+        }
+        assertThat(logins).hasSize(3);
+        assertThat(client.serverStatus().state()).isEqualTo(ServerStatus.State.CONNECTED);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
 import io.roster.proto.nacos.RequestGrpc;
+import java.util.Map;
 
 /** A connection of a Nacos client that reports an address. */
 final class NacosPeer {
@@ -17,6 +18,7 @@ final class NacosPeer {
     private final String reportedIp;
     private final ReceivedStream<Payload> pushes = new ReceivedStream<>();
     private final StreamObserver<Payload> stream;
+    private Map<String, String> headers = Map.of();
 
     NacosPeer(ManagedChannel channel, String reportedIp) throws InterruptedException {
         this.channel = channel;
@@ -25,6 +27,17 @@ final class NacosPeer {
         stream = BiRequestStreamGrpc.newStub(channel).requestBiStream(pushes);
         stream.onNext(payload("ConnectionSetupRequest", "{'abilityTable':{}}"));
         pushes.next();
+    }
+
+    /** Later requests have this token, where real clients put it. */
+    NacosPeer sending(String token) {
+        headers = Map.of("accessToken", token);
+        return this;
+    }
+
+    /** What the server sends on its stream. */
+    ReceivedStream<Payload> pushes() {
+        return pushes;
     }
 
     /** Ends its stream, as the Java client does when it is shut down. */
@@ -57,7 +70,10 @@ final class NacosPeer {
 
     private Payload payload(String type, String json) {
         return Payload.newBuilder()
-                .setMetadata(Metadata.newBuilder().setType(type).setClientIp(reportedIp))
+                .setMetadata(Metadata.newBuilder()
+                        .setType(type)
+                        .setClientIp(reportedIp)
+                        .putAllHeaders(headers))
                 .setBody(Any.newBuilder().setValue(ByteString.copyFromUtf8(json.replace('\'', '"'))))
                 .build();
     }

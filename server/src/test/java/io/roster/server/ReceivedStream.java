@@ -4,12 +4,15 @@ package io.roster.server;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** Receives the messages of a call to a real server. The test's thread waits for them. */
 final class ReceivedStream<T> implements StreamObserver<T> {
@@ -42,6 +45,24 @@ final class ReceivedStream<T> implements StreamObserver<T> {
                     "no message within 10 s; the call " + (end.isDone() ? "ended with " + end.join() : "is open"));
         }
         return message;
+    }
+
+    /** Waits for a message that passes a test, and returns all until that one. */
+    List<T> until(Predicate<T> isWanted) throws InterruptedException {
+        List<T> all = new ArrayList<>();
+        do {
+            all.add(next());
+        } while (!isWanted.test(all.get(all.size() - 1)));
+        return all;
+    }
+
+    /** The messages that have come and were not taken. */
+    List<T> unread() {
+        return List.copyOf(messages);
+    }
+
+    boolean isOpen() {
+        return !end.isDone();
     }
 
     /** Waits for the end of the call. */

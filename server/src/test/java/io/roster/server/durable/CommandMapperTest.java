@@ -171,7 +171,7 @@ class CommandMapperTest {
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
         assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("version 4 (expected: at most 3): a newer server has written it");
+                .hasMessageContaining("version 5 (expected: at most 4): a newer server has written it");
     }
 
     @Test
@@ -184,7 +184,7 @@ class CommandMapperTest {
                                 .build())
                 .build();
         assertIsOfANewerServer(
-                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(4));
+                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(5));
         assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
         StoredConfigCommand kind =
                 StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();

@@ -28,7 +28,7 @@ import org.bouncycastle.asn1.DERTaggedObject;
  * An LDAP server (RFC 4511) for tests that have only a JDK. It accepts every bind, and every search finds the user
  * {@code developer} in the group {@code cn=staff}. LdapIT uses a real directory.
  */
-final class OneUserDirectory implements AutoCloseable {
+public final class OneUserDirectory implements AutoCloseable {
 
     private static final int BIND_REQUEST = 0;
     private static final int BIND_RESPONSE = 1;
@@ -44,14 +44,14 @@ final class OneUserDirectory implements AutoCloseable {
     private final Executor threads = Threads.oneEach("directory");
     private final ServerSocket server;
 
-    OneUserDirectory(TestCertificates ca) throws IOException {
+    public OneUserDirectory(TestCertificates ca) throws IOException {
         server = ca.clientContext(ca.issue("CN=directory"))
                 .getServerSocketFactory()
                 .createServerSocket(0, 0, InetAddress.getLoopbackAddress());
         acceptNext();
     }
 
-    String url() {
+    public String url() {
         return "ldaps://127.0.0.1:" + server.getLocalPort();
     }
 

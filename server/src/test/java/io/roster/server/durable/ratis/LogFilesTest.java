@@ -212,7 +212,7 @@ class LogFilesTest {
     @Test
     void aSnapshotOfANewerServerIsNeitherDamagedNorReplaced() throws Exception {
         RatisLog.open(directory, new Commands()).close();
-        ByteBuffer newer = ByteBuffer.wrap(Files.readAllBytes(snapshot())).putInt(8, 4);
+        ByteBuffer newer = ByteBuffer.wrap(Files.readAllBytes(snapshot())).putInt(8, 5);
         CRC32C crc = new CRC32C();
         crc.update(newer.array(), 24, newer.capacity() - 24);
         crc.update(newer.array(), 0, 20);
@@ -221,7 +221,7 @@ class LogFilesTest {
         assertThatThrownBy(() -> RatisLog.open(directory, new Commands()))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessage(
-                        snapshot() + " has version 4 (expected: at most 3): a newer server has written it, so update"
+                        snapshot() + " has version 5 (expected: at most 4): a newer server has written it, so update"
                                 + " this one");
         assertThatThrownBy(() -> new LogFiles(directory).read(new Commands(), true))
                 .as("recover")

@@ -101,8 +101,8 @@ class RevokedPermissionTest {
         ReceivedMessages<ServerMessage> watch = watches(auditor, "orders");
         TestStream ofDeveloper = subscribes(developer, "orders");
         replaceUsers(others());
-        assertThat(end(stream.end())).startsWith("UNAUTHENTICATED: the caller is not authenticated");
-        assertThat(end(watch.end())).startsWith("UNAUTHENTICATED: the caller is not authenticated");
+        assertThat(end(stream.end())).startsWith("UNAUTHENTICATED: the login, token or certificate was revoked");
+        assertThat(end(watch.end())).startsWith("UNAUTHENTICATED: the login, token or certificate was revoked");
         publishes("orders");
         assertOpenWithPushes(ofDeveloper, 2);
     }

@@ -1,0 +1,163 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.roster.it.ClusterProcesses;
+import io.roster.it.RosterProcess;
+import io.roster.it.ServerProgram;
+import io.roster.it.Timeouts;
+import io.roster.server.config.secret.SecretKeys;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a fleet of applications notices when its login becomes outdated or is revoked. */
+@Tag("security")
+class PasswordChangeIT {
+
+    private static final int FLEET = 100;
+
+    /** The first release whose SDK asks for decrypted contents. */
+    private static final String DECRYPTING = "0.4";
+
+    @TempDir
+    private Path folder;
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    @AfterEach
+    void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @Test
+    void aNewPasswordOfAHundredReleasedClientsChangesNoList() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        List<Method> releases = new ArrayList<>();
+        for (ReleasedState state : ReleasedState.with("backup")) {
+            releases.add(fleet.program(state));
+        }
+        for (int i = 0; i < FLEET; i++) {
+            fleet.start(releases.get(i % releases.size()));
+        }
+        fleet.awaitFleet();
+
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
+        fleet.publish("secret", fleet.seal("new secret"));
+        fleet.publish("plain", "new");
+
+        await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
+            assertThat(fleet.seen).allSatisfy(each -> assertThat(each).containsEntry("plain", "new"));
+            // Those that decrypt have lost this watch. The others have never had plain text.
+            assertThat(fleet.call("Config/ListListeners {'key':{'dataId':'secret'}}")
+                            .path("listeners"))
+                    .hasSize((int) fleet.seen.stream()
+                            .filter(each -> !each.containsValue("old secret"))
+                            .count());
+        });
+        assertThat(fleet.seen)
+                .anyMatch(each -> each.containsValue("old secret"))
+                .noneMatch(each -> each.containsValue("new secret"));
+        assertThat(fleet.call("Operator/GetServer {}").path("supersededStreams").asInt())
+                .isGreaterThanOrEqualTo(2 * FLEET);
+        fleet.assertNoListHasChanged();
+    }
+
+    @Test
+    void clientsWithAnExpiredLoginGetTheNextSecret() throws Exception {
+        LoggedInFleet fleet = startFleet(10_000);
+        fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        fleet.start(LoggedInFleet.today());
+        fleet.awaitFleet();
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> fleet.call("Operator/GetServer {}")
+                                .path("expiredStreams")
+                                .asInt()
+                        == 6);
+
+        fleet.publish("secret", fleet.seal("new secret"));
+
+        fleet.awaitSecret("new secret");
+        fleet.assertNoListHasChanged();
+    }
+
+    @Test
+    void theSdkAndAFollowerLogInAgainUnnoticed() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        fleet.start(LoggedInFleet.today());
+        RosterProcess follower = RosterProcess.run(
+                Map.of("ROSTER_USER", "orders", "ROSTER_PASSWORD", "first"),
+                "config",
+                "get",
+                "secret",
+                "--decrypt",
+                "--follow",
+                "--server=" + fleet.address);
+        opened.push(follower);
+        awaitPrinted(follower, "old secret");
+        fleet.awaitFleet();
+
+        // The same password with a new salt, as from a tool that generates the users file.
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'first'}");
+        fleet.publish("secret", fleet.seal("new secret"));
+
+        fleet.awaitSecret("new secret");
+        awaitPrinted(follower, "new secret");
+        assertThat(follower.output()).noneMatch(line -> line.contains("warning"));
+
+        fleet.call("Operator/RevokeLogins {'user':'orders'}");
+        fleet.publish("secret", fleet.seal("third secret"));
+
+        fleet.awaitSecret("third secret");
+        awaitPrinted(follower, "third secret");
+        fleet.assertNoListHasChanged();
+    }
+
+    @Test
+    void aMemberOfAnOlderReleasePreventsARevocation() throws Exception {
+        Path released = ReleasedState.of(DECRYPTING).server();
+        assumeTrue(Files.exists(released), "the released server is not built");
+        try (ClusterProcesses cluster = new ClusterProcesses(
+                2,
+                false,
+                Map.of(RosterProcess.SERVER_JAR, released.toString()),
+                "--users=" + LoggedInFleet.writeUsers(folder),
+                "--token-key=" + Files.writeString(folder.resolve("token.key"), SecretKeys.newKey()))) {
+            cluster.server(1).stop();
+            cluster.restart(1, Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()));
+            TextClient admin = LoggedInFleet.connect(cluster.ports().get(1));
+            opened.push(admin);
+
+            await().atMost(Timeouts.PROCESS)
+                    .untilAsserted(() -> assertThat(admin.call("roster.v1.Operator/RevokeLogins {\"user\":\"orders\"}")
+                                    .toString())
+                            .contains("FAILED_PRECONDITION", "update that server first"));
+        }
+    }
+
+    private LoggedInFleet startFleet(long tokenLifetimeMs) throws Exception {
+        LoggedInFleet fleet = new LoggedInFleet(folder, tokenLifetimeMs);
+        opened.push(fleet::stop);
+        return fleet;
+    }
+
+    private static void awaitPrinted(RosterProcess command, String text) {
+        await().atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> assertThat(command.output()).anyMatch(line -> line.contains(text)));
+    }
+}
