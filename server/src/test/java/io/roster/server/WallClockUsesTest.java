@@ -68,8 +68,8 @@ class WallClockUsesTest {
     /** They compare with a time from outside the process, and have no other source for it. */
     private static final String FOREIGN_TIMES = String.join(
             " ",
-            // Credentials expire by the time of their issuer.
-            "AccessControl IssuedToken Issuers SingleSignOn",
+            // Credentials expire, and JWTs are revoked, by the time of their issuer.
+            "AccessControl IssuedToken Issuers LoginRevoker SingleSignOn",
             // A conflict is resolved by the timestamps of two registries.
             "ConfigMirror",
             // A restore begins a range of revisions above those of its backup.
