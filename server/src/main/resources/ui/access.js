@@ -35,8 +35,8 @@ function Password() {
       <label>${t('Old password')}<input name="oldPassword" type="password" autocomplete="current-password" required /></label>
       <label>${t('New password')}<input name="newPassword" type="password" autocomplete="new-password" required /></label>
       <label>${t('Repeat password')}<input name="again" type="password" autocomplete="new-password" required /></label>
-    <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>
-      <p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p>`}</section>`;
+    <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>`}
+    <p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p></section>`;
 }
 
 const GrantFields = () => html`

@@ -31,7 +31,7 @@ final class Help {
           secret seal|reseal|status|new-key    encrypt passwords in configurations; rotate keys
         Administration
           status, members, clients        server status; cluster members; connected clients
-          namespace list|create|delete,  user list|set|delete,  token list|create|delete,  audit
+          namespace list|create|delete,  user list|set|revoke|delete,  token list|create|delete,  audit
           download-backup, verify-backup  take a backup over the network; check one without restoring
           login, logout, call             save the server and login; forget them; call the API
           migrate check|start|enable-writes|status|held|clients|back|finish|writes|undo    from Nacos

@@ -6,8 +6,8 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -19,10 +19,10 @@ public final class Revocations {
     /** Each change copies the map, and each takes memory on every server. */
     private static final int MAX_USERS = 20_000;
 
-    private final SortedMap<String, Revocation> byName;
+    private final Map<String, Revocation> byName;
     private final long version;
 
-    private Revocations(SortedMap<String, Revocation> byName) {
+    private Revocations(Map<String, Revocation> byName) {
         this.byName = byName;
         this.version = byName.values().stream().mapToLong(Revocation::mark).sum();
     }

@@ -3,6 +3,10 @@
 package io.roster.server.security;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +25,7 @@ public final class UsersText {
     private final List<String> users = new ArrayList<>();
     private final List<String> tokens = new ArrayList<>();
     private final List<String> certificates = new ArrayList<>();
+    private final List<String> issuers = new ArrayList<>();
 
     /** Adds a user whose password is {@code secret}. */
     public UsersText user(String name, String... grants) {
@@ -40,6 +45,15 @@ public final class UsersText {
 
     public UsersText certificate(String subject, String name, String... grants) {
         certificates.add(entry(name, "subject", subject, grants));
+        return this;
+    }
+
+    /** Adds an issuer for applications. Nothing signs its tokens. */
+    public UsersText issuer(String name, Path keysFile) throws IOException, JOSEException {
+        Files.writeString(keysFile, new JWKSet(new ECKeyGenerator(Curve.P_256).generate()).toString());
+        issuers.add("""
+                {"name":"%s","issuer":"urn:test","audience":"roster","keysFile":"%s",
+                 "rules":[{"claim":"sub","value":"job","roles":["ROLE_ADMIN"]}]}""".formatted(name, keysFile.getFileName()));
         return this;
     }
 
@@ -63,7 +77,8 @@ public final class UsersText {
     @Override
     public String toString() {
         return "{\"users\":[" + String.join(",", users) + "],\"tokens\":[" + String.join(",", tokens)
-                + "],\"certificates\":[" + String.join(",", certificates) + "]}";
+                + "],\"certificates\":[" + String.join(",", certificates)
+                + (issuers.isEmpty() ? "" : "],\"issuers\":[" + String.join(",", issuers)) + "]}";
     }
 
     public Path in(Path file) {

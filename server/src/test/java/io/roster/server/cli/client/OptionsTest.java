@@ -73,12 +73,13 @@ class OptionsTest {
     private CommandProcess commands;
 
     @BeforeAll
-    void start(@TempDir Path temporary) throws IOException {
+    void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
         ApiToken token = ApiToken.random();
         Path users = new UsersText()
                 .user("root", "operate *")
                 .token(token, "admin", "operate * +secrets")
+                .issuer("corp", folder.resolve("corp.json"))
                 .in(folder.resolve("users.json"));
         server = server("here")
                 .set(Setting.USERS, users)
