@@ -119,8 +119,8 @@ class NamespaceScopeTest extends Sites {
         for (String request : List.of(
                 "ConfigPublishRequest {" + config + ",'content':'new'}",
                 "ConfigRemoveRequest {" + config + '}',
-                "InstanceRequest {" + service + "'web','type':'registerInstance','instance':" + instance.formatted(2, true)
-                        + '}',
+                "InstanceRequest {" + service + "'web','type':'registerInstance','instance':"
+                        + instance.formatted(2, true) + '}',
                 "BatchInstanceRequest {" + service + "'web','type':'batchRegisterInstance','instances':["
                         + instance.formatted(2, true) + "]}",
                 "PersistentInstanceRequest {" + service + "'db','type':'deregisterInstance','instance':"
