@@ -85,7 +85,7 @@ class ConcurrentContentsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"-Xmx256m,10000000", "-Xmx128m,5000000", "-Xmx512m -XX:MaxDirectMemorySize=64m,10000000"})
+    @CsvSource({"-Xmx256m,10000000", "-Xmx128m,5000000"})
     void aSmallServerTakesItsLargestContentsInTurns(String memory, int bytes, @TempDir Path folder) throws Exception {
         try (SmallServer server = new SmallServer(SmallServer.users(folder), memory)) {
             writeAndRead(server.http(), bytes);

@@ -45,7 +45,10 @@ public record ResourceLimits(
      */
     private static final int PART_OF_RESPONSES = 12;
 
-    /** Two thirds of a limit of direct memory are left to connections, the Raft log and responses that have begun. */
+    /** The rest of a limit of direct memory is for connections, the Raft log, requests and responses that have begun. */
+    private static final int DIRECT_PART_OF_RESPONSES = 8;
+
+    /** With this, requests use at most a quarter of a limit of direct memory. */
     private static final int HEAP_PER_DIRECT_BYTE = 4;
 
     /** Computes the limits; a configured value of 0 stands for a share of {@code files} or {@code heapBytes}. */
@@ -67,13 +70,18 @@ public record ResourceLimits(
                 http,
                 perAddress > 0 ? perAddress : half(http),
                 maxPartialMessageBytes > 0 ? maxPartialMessageBytes : ofRequests(heapBytes),
-                maxUnreadBytes > 0 ? maxUnreadBytes : heapBytes / PART_OF_RESPONSES);
+                maxUnreadBytes > 0 ? maxUnreadBytes : ofResponses(heapBytes));
     }
 
     /** A quarter of the heap, but less of a small one, of which the server itself needs much. */
     private static long ofRequests(long heapBytes) {
         long ofSmallHeap = Math.max(heapBytes / 16, (heapBytes - OWN_BYTES) / 3);
         return Math.min(heapBytes / PART_OF_REQUESTS, ofSmallHeap);
+    }
+
+    private static long ofResponses(long heapBytes) {
+        long direct = maxDirectBytes();
+        return Math.min(heapBytes / PART_OF_RESPONSES, direct > 0 ? direct / DIRECT_PART_OF_RESPONSES : Long.MAX_VALUE);
     }
 
     /** How many connections to instances may be open at once. */
