@@ -53,7 +53,7 @@ final class ServerPorts {
         this.config = base.config();
         ResourceLimits limits = config.resourceLimits();
         UnreadResponses unread = limits.unreadResponses();
-        PartialMessageBudget requests = limits.partialMessages(unread);
+        PartialMessageBudget requests = config.partialMessages(unread);
         PlainTextClients plainText = new PlainTextClients();
         PlainTextClients allowed = config.isOn(Setting.ALLOW_PLAIN_TEXT) ? plainText : null;
         PortConfig mainPort = new PortConfig(

@@ -123,11 +123,6 @@ public record ResourceLimits(
         }
     }
 
-    /** A new limit for the requests that are not answered; all ports share it. */
-    public PartialMessageBudget partialMessages(UnreadResponses unread) {
-        return new PartialMessageBudget(partialMessageBytes, unread);
-    }
-
     /** A new limit for the responses that clients have not read; all ports share it. */
     public UnreadResponses unreadResponses() {
         return new UnreadResponses(unreadBytes, System::nanoTime);

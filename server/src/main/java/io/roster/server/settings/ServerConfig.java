@@ -13,7 +13,9 @@ import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
 import io.roster.server.security.TokenKey;
 import io.roster.server.security.tls.TlsFiles;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.TrustedProxies;
+import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
@@ -343,6 +345,12 @@ public final class ServerConfig {
                 values.count(Setting.MAX_STREAMS),
                 new ConnectRateLimiter(values.count(Setting.MAX_CONNECTS_PER_SECOND), System::nanoTime),
                 values.count(Setting.REQUESTS_PER_SECOND));
+    }
+
+    /** A new limit for the requests that are not answered; all ports share it. */
+    public PartialMessageBudget partialMessages(UnreadResponses unread) {
+        return new PartialMessageBudget(
+                resourceLimits().partialMessageBytes(), unread, values.number(Setting.MAX_PARTIAL_MESSAGE_BYTES) > 0);
     }
 
     /** The limits of the ports on this machine. */

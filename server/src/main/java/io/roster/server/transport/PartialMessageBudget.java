@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport;
 
+import com.google.common.math.LongMath;
 import io.roster.server.outcome.RegistryException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -53,6 +54,10 @@ public final class PartialMessageBudget {
 
     private final long maxBytes;
     private final long maxLongBytes;
+
+    /** A long request that needs more than {@link #maxLongBytes}, up to this, takes them all. */
+    private final long maxOfOneBytes;
+
     private final UnreadResponses responses;
 
     /** The part of {@link #used} that belongs to long requests. Guarded by this. */
@@ -60,8 +65,17 @@ public final class PartialMessageBudget {
 
     /** Creates an unused budget. */
     public PartialMessageBudget(long maxBytes, UnreadResponses responses) {
+        this(maxBytes, responses, false);
+    }
+
+    /**
+     * @param isConfigured whether an operator has chosen the size. Up to release 0.4, a request counted twice and not
+     *     three times; what fitted then must still fit.
+     */
+    public PartialMessageBudget(long maxBytes, UnreadResponses responses, boolean isConfigured) {
         this.maxBytes = maxBytes;
         this.maxLongBytes = maxBytes - maxBytes / SHORT_PART;
+        this.maxOfOneBytes = isConfigured ? LongMath.saturatedAdd(maxLongBytes, maxLongBytes / 2) : maxLongBytes;
         this.responses = responses;
     }
 
@@ -87,7 +101,7 @@ public final class PartialMessageBudget {
     }
 
     private void checkMemory(long bytes) {
-        if (bytes > SMALL_BYTES && bytes > (bytes <= SHORT_BYTES ? maxBytes : maxLongBytes)) {
+        if (bytes > SMALL_BYTES && bytes > (bytes <= SHORT_BYTES ? maxBytes : maxOfOneBytes)) {
             throw RegistryException.exhausted("the request is too large for this server: it needs more memory than "
                     + SETTING + " (" + maxBytes + ") allows for one request. Send less, or give the server a larger"
                     + " heap, from which the default of this setting is derived");
@@ -193,11 +207,12 @@ public final class PartialMessageBudget {
             }
         }
 
-        private synchronized boolean tryGrowTo(long bytes) {
+        private synchronized boolean tryGrowTo(long needed) {
+            checkMemory(needed);
+            long bytes = Math.min(needed, Math.max(SHORT_BYTES, maxLongBytes));
             if (bytes <= reserved) {
                 return true;
             }
-            checkMemory(bytes);
             boolean hasGrown = bytes <= SHORT_BYTES ? growShort(reserved, bytes) : growLong(reserved, bytes);
             if (hasGrown) {
                 reserved = bytes;

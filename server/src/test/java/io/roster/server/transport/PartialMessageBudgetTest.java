@@ -95,6 +95,20 @@ class PartialMessageBudgetTest {
         assertThat(isClosed).isTrue();
     }
 
+    /** Release 0.4 counted a request twice, and gave long ones three quarters of the setting. */
+    @Test
+    void aConfiguredBudgetStillAdmitsOneRequestOfThreeEighths() {
+        PartialMessageBudget configured = new PartialMessageBudget(24 * LONG, responses, true);
+
+        configured.newReservation().onDecoding(9 * LONG, 0);
+        configured.newReservation().onDecoding(SHORT, 0);
+
+        assertThat(configured.usedBytes()).isEqualTo(18L * LONG + 2 * SHORT);
+        assertThatExceptionOfType(RegistryException.class)
+                .isThrownBy(() -> configured.checkFits(9 * LONG + 1, 0))
+                .withMessageContaining("too large");
+    }
+
     @Test
     void aRequestThatCanNeverFitIsNotToldToTryAgain() {
         assertThatExceptionOfType(RegistryException.class)
