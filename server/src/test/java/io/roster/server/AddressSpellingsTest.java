@@ -211,7 +211,8 @@ class AddressSpellingsTest extends Sites {
                                     .setService(Site.service(it.service))
                                     .setInstance(it.key(it.typed))
                                     .build());
-                    assertThat(it.nacos("DELETE", "v1/ns/instance", "")).endsWith("ok");
+                    assertThat(it.nacos("DELETE", "v1/ns/instance", ""))
+                            .contains("404", "is registered as " + it.registered);
                     it.isListed();
                 }
             }

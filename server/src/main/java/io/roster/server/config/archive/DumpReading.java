@@ -15,7 +15,8 @@ record DumpReading(DumpRows dump, @Nullable RegistryException rejection) {
 
     /**
      * Reads a dump in its own dialect. A file without a mark of its dialect is read in both. If they disagree, the first
-     * of these decides: the md5 of a row, PostgreSQL's schema "public", and that only one of them can read the file.
+     * of these decides: the md5 of a row, PostgreSQL's schema "public" or header, and
+     * that only one of them can read the file.
      *
      * @throws RegistryException with INVALID_ARGUMENT if the file cannot be read, or if nothing decides
      */
@@ -33,7 +34,7 @@ record DumpReading(DumpRows dump, @Nullable RegistryException rejection) {
             return (isMySql ? mySql : postgreSql).orReject();
         } else if (isMySql) {
             throw ambiguous(mySql.dump.rows(), postgreSql.dump.rows());
-        } else if (postgreSql.dump.isInPublicSchema()) {
+        } else if (postgreSql.dump.isInPublicSchema() || SqlDialect.hasPostgreSqlHeader(script)) {
             return postgreSql.orReject();
         } else if (mySql.rejection != null || postgreSql.rejection != null) {
             return (postgreSql.rejection == null ? postgreSql : mySql).orReject();

@@ -7,6 +7,7 @@ import io.roster.server.work.Work;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The rules by which a database reads a script. Above all, they differ in what a backslash in a string means. */
@@ -22,7 +23,10 @@ enum SqlDialect {
             "auto_increment",
             "foreign_key_checks",
             "sql_mode",
-            "set names",
+            // PostgreSQL has SET NAMES too, but only with a string.
+            "names utf8mb4",
+            "names utf8mb3",
+            "names utf8",
             "lock tables",
             "insert ignore",
             "; replace",
@@ -45,6 +49,19 @@ enum SqlDialect {
             "comment on",
             "on conflict",
             "e '");
+
+    /** Navicat names the database in a comment at the start. */
+    private static final Pattern POSTGRESQL_HEADER = Pattern.compile("Source Server Type\\s*+: PostgreSQL");
+
+    private static final int HEADER_CHARS = 1_000;
+
+    /** People convert a dump and keep its comments, so this counts less than a mark. */
+    static boolean hasPostgreSqlHeader(String script) {
+        return POSTGRESQL_HEADER
+                .matcher(script)
+                .region(0, Math.min(script.length(), HEADER_CHARS))
+                .find();
+    }
 
     /**
      * The dialect of the first token that only one of them has; null if there is none. What is inside strings and

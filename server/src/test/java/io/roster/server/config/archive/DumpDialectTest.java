@@ -91,6 +91,8 @@ class DumpDialectTest {
                 POSTGRESQL,
                 "CREATE TABLE \"users\" (\"a\" text COLLATE \"pg_catalog\".\"default\");",
                 "COMMENT ON TABLE users IS 'x';",
+                "/* Navicat Premium Data Transfer\n Source Server Type    : PostgreSQL\n*/",
+                "SET NAMES 'UTF8'; SET search_path = nacos;",
                 "SET sql_mode = CONCAT(@@sql_mode, ',NO_BACKSLASH_ESCAPES');",
                 "/*!40101 SET SQL_MODE='NO_BACKSLASH_ESCAPES' */;"
             })

@@ -129,14 +129,15 @@ final class InstanceCalls extends NacosCalls {
      */
     private void answerWithoutRemoval(Exchange exchange, ServiceName service, InstanceKey key) {
         exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
-            // Another spelling is the instance of another client.
-            List<ClaimView> spelled = claims.stream()
-                    .filter(claim -> claim.registration().hasSpelling(key.ip()))
-                    .toList();
-            ClaimView found = InstanceSearch.find(spelled, key, false);
+            ClaimView found = InstanceSearch.find(claims, key, false);
             if (found == null) {
                 exchange.data("ok");
                 return;
+            }
+            if (claims.stream().noneMatch(claim -> claim.registration().hasSpelling(key.ip()))) {
+                // Another spelling may be the instance of another client.
+                throw NacosError.notFound(InstanceSearch.text(service, key) + " is registered as "
+                        + found.registration().instance().key().ip() + "; deregister it with that spelling");
             }
             throw NacosError.notFound(InstanceSearch.text(service, key)
                     + (found.registration().instance().isPersistent()
