@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.ClusterProcesses;
 import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
@@ -75,6 +76,37 @@ class PasswordChangeIT {
                 .noneMatch(each -> each.containsValue("new secret"));
         assertThat(fleet.call("Operator/GetServer {}").path("supersededStreams").asInt())
                 .isGreaterThanOrEqualTo(2 * FLEET);
+        fleet.assertNoListHasChanged();
+    }
+
+    @Test
+    void aClientWithAFormerPasswordStillReportsAndIsListedWithoutTheSecret() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        fleet.start(LoggedInFleet.today());
+        fleet.awaitFleet();
+
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
+        fleet.publish("secret", fleet.seal("new secret"));
+        fleet.publish("plain", "new");
+
+        String revision = fleet.call("Config/Get {'key':{'dataId':'plain'}}")
+                .path("revision")
+                .asText();
+        await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
+            JsonNode ofPlain = fleet.call("Config/ListListeners {'key':{'dataId':'plain'}}")
+                    .at("/listeners/0");
+            assertThat(ofPlain.path("revision").asText()).isEqualTo(revision);
+            assertThat(ofPlain.toString()).contains("APPLIED");
+            assertThat(fleet.call("Config/ListListeners {'key':{'dataId':'secret'}}")
+                            .path("listeners"))
+                    .singleElement()
+                    .matches(listener -> !listener.path("current").asBoolean());
+        });
+
+        // The password that the client has is valid again.
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'second','newPassword':'first'}");
+
+        fleet.awaitSecret("new secret");
         fleet.assertNoListHasChanged();
     }
 

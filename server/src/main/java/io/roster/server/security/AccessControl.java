@@ -238,6 +238,13 @@ public final class AccessControl implements AutoCloseable {
         return principal.provenBy(new Credential.Token(sha256));
     }
 
+    /** The principal of a login token that has expired or is of a former password; null for any other token. */
+    public @Nullable Principal outdatedLogin(String token) {
+        return tokens == null || token.length() > LoginTokens.MAX_LENGTH || token.startsWith(ApiToken.PREFIX)
+                ? null
+                : tokens.outdated(token, directory);
+    }
+
     /** The principal of a trusted client certificate; null if the users file does not contain its subject. */
     public @Nullable Principal authenticateCertificate(X509Certificate certificate) {
         X500Principal subject = certificate.getSubjectX500Principal();

@@ -287,6 +287,22 @@ final class LoginTokens {
         }
     }
 
+    /** The principal of a token that {@link #verify} rejects only because it is outdated; null for any other one. */
+    @Nullable
+    Principal outdated(String token, UserDirectory directory) {
+        Claims claims = verified.get(ApiToken.sha256Of(token));
+        try {
+            claims = claims == null ? check(token) : claims;
+        } catch (RegistryException notOurs) {
+            return null;
+        }
+        Principal principal = directory.current(new Principal(claims.subject(), List.of(), claims.rules()));
+        Standing standing = claims.credential().standing(claims.subject(), directory, Issuers.NONE, wallMs.getAsLong());
+        return principal != null && standing.isOutdated() && !ended.contains(claims.login())
+                ? principal.provenBy(claims.credential())
+                : null;
+    }
+
     private Claims check(String token) {
         try {
             SignedJWT signed = SignedJWT.parse(token);

@@ -13,6 +13,7 @@ import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigFailure;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
@@ -127,6 +128,7 @@ final class ConfigSubscription {
         endStream();
         int opened = number;
         WatchReports next = new WatchReports(loop, session, name, backoff);
+        Session.Renewal renewal = session.renewalOfLogin();
         WatchConfigsRequest.Builder request = WatchConfigsRequest.newBuilder()
                 .addSelectors(ConfigSelector.newBuilder()
                         .setNamespace(String.valueOf(name.namespace()))
@@ -137,6 +139,7 @@ final class ConfigSubscription {
                 .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
                 .setDecrypt(true)
+                .setHandlesOutdatedLogin(renewal != null)
                 .setClientIp(session.hello().getClientIp());
         if (latest != null) {
             // The server's data may have been restored meanwhile.
@@ -149,6 +152,9 @@ final class ConfigSubscription {
                     if (opened == number) {
                         reports = next;
                         onEvent(session, event);
+                        if (event.getFailure().getLoginOutdated() && renewal != null && retry == null) {
+                            reopenWithNewLogin(session, renewal, opened, 0);
+                        }
                     }
                 },
                 status -> {
@@ -164,7 +170,7 @@ final class ConfigSubscription {
         isUndecryptable = event.hasFailure() || (isUndecryptable && !event.hasConfig());
         isUnconfirmed = isUndecryptable || (event.getUnconfirmed() && !event.hasConfig());
         if (event.hasFailure()) {
-            onUndecryptable(event.getFailure().getReason());
+            onUndecryptable(event.getFailure());
         }
         if (isUnconfirmed) {
             return;
@@ -190,14 +196,36 @@ final class ConfigSubscription {
     }
 
     /** The stream stays open, and sends the content when the server has the key again. */
-    private void onUndecryptable(String reason) {
+    private void onUndecryptable(ConfigFailure failure) {
         versions++;
         isFetching = false;
+        if (failure.getLoginOutdated()) {
+            return;
+        }
+        String reason = failure.getReason();
         if (latest != null) {
             log.warn("the server cannot decrypt {}; its listeners keep the last content: {}", name, reason);
         }
         endWaiting(new RosterException(
                 RosterException.Code.FAILED_PRECONDITION, "subscribe to the configuration " + name + ": " + reason));
+    }
+
+    /** The stream stays open until the login succeeds, so that operators see a listener that lacks the secret. */
+    private void reopenWithNewLogin(Session session, Session.Renewal renewal, int opened, int failures) {
+        renewal.attempt(isRenewed -> {
+            if (opened != number) {
+                return;
+            }
+            if (isRenewed) {
+                open(session);
+                return;
+            }
+            if (failures == 0) {
+                log.warn("{} has a new secret that needs a new login; its listeners keep the last content", name);
+            }
+            retry = loop.schedule(
+                    backoff.delayMs(failures), () -> reopenWithNewLogin(session, renewal, opened, failures + 1));
+        });
     }
 
     /** Each reconnect repeats the version. A large content is not requested again for that. */

@@ -73,6 +73,11 @@ final class Login {
         onReady.run();
     }
 
+    /** Whether this client gets its tokens by logging in. */
+    boolean hasPassword() {
+        return identity instanceof ClientIdentity.Password;
+    }
+
     /** Identifies the present token. */
     int tokenNumber() {
         return number;

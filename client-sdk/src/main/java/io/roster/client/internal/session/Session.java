@@ -215,6 +215,19 @@ public final class Session {
         return () -> call.cancel("not needed any more", null);
     }
 
+    /** Renews the login that calls use now; null if the client has no password. */
+    public @Nullable Renewal renewalOfLogin() {
+        int tokenNumber = login.tokenNumber();
+        return login.hasPassword() ? done -> login.onRejected(tokenNumber, done) : null;
+    }
+
+    /** Replaces one login, unless that has happened already. Loop only. */
+    public interface Renewal {
+
+        /** Tells {@code done} whether there is a newer login, unless the session ends before. */
+        void attempt(Consumer<Boolean> done);
+    }
+
     /** Passes responses to the loop. */
     private final class LoopObserver<R> implements StreamObserver<R> {
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster;
 
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.GoAway;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.protocol.ProtocolContext;
@@ -62,7 +63,8 @@ public final class NativeServices implements Protocol {
                 new ProtectedService(
                         ConfigCalls.definition(
                                 context, context.shared().operator().rollouts()),
-                        Permission.READ_ANY),
+                        Permission.READ_ANY,
+                        Set.of(ConfigGrpc.getAcknowledgeMethod().getFullMethodName())),
                 new ProtectedService(AuthCalls.definition(context.shared()), Permission.NONE));
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates the caller of each call by the token in its metadata or the certificate of its connection, and
  * authorizes the call. Only installed when authentication is on. Thread: any.
  */
-record AuthInterceptor(AccessControl access, Permission permission) implements ServerInterceptor {
+record AuthInterceptor(AccessControl access, ProtectedService service) implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -31,7 +31,7 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (permission == Permission.NONE) {
+        if (service.permission() == Permission.NONE) {
             return next.startCall(call, headers);
         }
         String method = call.getMethodDescriptor().getFullMethodName();
@@ -40,7 +40,7 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
             principal = principal(call.getAttributes(), headers, method);
             Caller caller = access.caller(
                     principal, PeerAddress.of(call.getAttributes()).address());
-            access.authorizeCall(caller, permission, method);
+            access.authorizeCall(caller, service.permission(), method);
         } catch (RegistryException refusal) {
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
@@ -59,6 +59,9 @@ record AuthInterceptor(AccessControl access, Permission permission) implements S
             X509Certificate certificate = Connections.certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             return certificate == null ? null : access.authenticateCertificate(certificate);
         }
-        return access.authenticateToken(token, PeerAddress.of(call).address(), method);
+        Principal outdated = service.ofOpenStreams().contains(method) ? access.outdatedLogin(token) : null;
+        return outdated != null
+                ? outdated
+                : access.authenticateToken(token, PeerAddress.of(call).address(), method);
     }
 }

@@ -155,8 +155,7 @@ public final class GrpcEndpoint implements Http2Server {
         builder.addService(
                 access.isOn()
                         // The last interceptor is called first.
-                        ? ServerInterceptors.intercept(
-                                checked, limiter, new AuthInterceptor(access, service.permission()))
+                        ? ServerInterceptors.intercept(checked, limiter, new AuthInterceptor(access, service))
                         : ServerInterceptors.intercept(checked, limiter));
     }
 

@@ -490,13 +490,15 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     /**
-     * A secret needs a new login. A watch that follows nothing else ends: SDKs and commands of all releases then watch
-     * again with their newest token. Any other one continues for its other configurations.
+     * A secret needs a new login. The SDK of release 0.4 only watches again, with its newest token, when its watch has
+     * ended. So a watch that follows nothing else ends, unless its caller says that it needs no such end.
      */
     private void onWithheld(ConfigKey key, Throwable failure) {
         if (standing() == Standing.REVOKED) {
             refuse(OpenCalls.revoked());
-        } else if (selected.hasPrefix() || selected.keys().size() > 1) {
+        } else if (selected.hasPrefix()
+                || selected.keys().size() > 1
+                || Objects.requireNonNull(request).getHandlesOutdatedLogin()) {
             send(secrets.onFailure(key, failure));
         } else {
             refuse(RegistryException.unavailable(ErrorText.LOGIN_OUTDATED.of()));
