@@ -75,7 +75,7 @@ final class CheckoutGaps {
         if (gaps.size() == MAX_GAPS || !files.wouldRead(path, isDirectory)) {
             return;
         }
-        if (entry.isSubmodule() && !isCheckedOut(path)) {
+        if (entry.isSubmodule() && !isCheckedOut(root, path)) {
             add(path + " is a submodule that is not checked out (run git submodule update --init --recursive)");
         } else if (!entry.isSubmodule() && (isDirectory || !Files.exists(path, LinkOption.NOFOLLOW_LINKS))) {
             add(path + " is omitted by a sparse checkout (run git sparse-checkout disable)");
@@ -91,10 +91,12 @@ final class CheckoutGaps {
         }
     }
 
-    private static boolean isCheckedOut(Path submodule) {
+    /** Files in it prove nothing in a checkout, since anything may have left them there. A copy has no other sign. */
+    private static boolean isCheckedOut(Path root, Path submodule) {
         try (Stream<Path> children = Files.list(submodule)) {
-            return children.anyMatch(child -> !child.endsWith(".git"))
-                    || Files.exists(new GitCheckout(submodule).gitDirectory().resolve("index"));
+            return Files.exists(root.resolve(".git"))
+                    ? Files.exists(new GitCheckout(submodule).gitDirectory().resolve("index"))
+                    : children.anyMatch(child -> !child.getFileName().toString().startsWith("."));
         } catch (IOException missing) {
             return false;
         }

@@ -55,7 +55,9 @@ class RepositoryApplyTest {
         Files.createDirectory(folder.resolve("unpacked"));
         run(List.of("tar", "-xf", "shop.tar", "-C", "unpacked"), Map.of(), 0);
 
+        write("worktree/" + directory + "PAY/README.md", "left by somebody");
         for (String checkout : List.of("clone/", "worktree/", "unpacked/")) {
+            write(checkout + directory + "PAY/.DS_Store", "left by a file manager");
             assertThat(apply(1, checkout + directory + " --prune"))
                     .contains("PAY is a submodule", "git submodule update");
             apply(1, checkout + directory + " --prune --dry-run --overwrite --force");
@@ -63,6 +65,7 @@ class RepositoryApplyTest {
         }
         assertThat(all()).contains("fees.yaml");
 
+        Files.delete(folder.resolve("clone/" + directory + "PAY/.DS_Store"));
         git("-C clone submodule update --init");
         Files.delete(folder.resolve("clone/" + directory + "PAY/fees.yaml"));
         assertThat(apply(0, "clone/" + directory + " --prune")).contains("Applied 1 change");
