@@ -35,6 +35,11 @@ public record Parameters(Map<String, String> values) {
         return value == null || value.isBlank() ? null : value.strip();
     }
 
+    /** Whether the request has the parameter without a value. */
+    public boolean isBlank(String name) {
+        return values.containsKey(name) && find(name) == null;
+    }
+
     public boolean has(String name) {
         return find(name) != null;
     }

@@ -409,6 +409,22 @@ class ConfigManagementTest {
     }
 
     @Test
+    void aBlankTenantIsTheDefaultNamespaceAsTheTargetOfACopy() {
+        publish(VERSION_1, "from-dev", "1&tenant=dev");
+        String id = server.get(VERSION_1 + "?show=all&tenant=dev&" + name("from-dev"))
+                .json()
+                .get("id")
+                .asText();
+
+        server.json(
+                "POST",
+                "/nacos" + VERSION_1 + "?clone=true&tenant=&namespaceId=dev",
+                "[{\"cfgId\":" + id + ",\"group\":\"G\",\"dataId\":\"from-dev\"}]");
+
+        assertThat(read("from-dev")).isEqualTo("1");
+    }
+
+    @Test
     void configurationsAreCopiedDescribedAndRemovedTogether() {
         publish(VERSION_1, "original", "1");
         HttpServer.Answer copied = server.json(

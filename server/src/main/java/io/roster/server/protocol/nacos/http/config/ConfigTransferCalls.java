@@ -222,7 +222,9 @@ final class ConfigTransferCalls extends NacosCalls {
         if (target != null) {
             return new Ends(source == null ? reader.namedNamespace(parameters) : source, target);
         }
-        String tenant = reader.namespaceIn(parameters, "tenant");
+        // Nacos's console names the default namespace by an empty id.
+        String tenant =
+                parameters.isBlank("tenant") ? reader.namespaceId("") : reader.namespaceIn(parameters, "tenant");
         String other = reader.namespaceIn(parameters, "namespaceId");
         // In version 1 of Nacos, the target is the tenant.
         if (exchange.api() == NacosApi.VERSION_1 && tenant != null && other != null && !other.equals(tenant)) {
