@@ -128,7 +128,7 @@ class DamagedFilesTest extends Sites {
 
     /** So large that the middle of a segment is inside of it. */
     private static String content(int run) {
-        return ("run " + run).repeat(2_000);
+        return ("run " + run).repeat(8_000);
     }
 
     private static Stream<MirroredData> values() {

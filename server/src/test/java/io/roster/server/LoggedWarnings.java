@@ -13,24 +13,41 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /** The warnings and errors that name a file in one directory. Thread: any. */
-final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+final class LoggedWarnings implements AutoCloseable {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.roster.server");
+    private static final List<LoggedWarnings> OPEN = new CopyOnWriteArrayList<>();
+
+    /** One for all tests: Logback can miss an appender that is added while another thread logs. */
+    private static final AppenderBase<ILoggingEvent> APPENDER = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            OPEN.forEach(each -> each.add(event.getFormattedMessage()));
+        }
+    };
+
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Path directory;
 
     LoggedWarnings(Path directory) {
         this.directory = directory;
-        start();
-        logger.setAdditive(false);
-        logger.setLevel(Level.WARN);
-        logger.addAppender(this);
+        attach();
+        OPEN.add(this);
     }
 
-    @Override
-    protected void append(ILoggingEvent event) {
-        if (event.getFormattedMessage().contains(directory.toString())) {
-            lines.add(event.getFormattedMessage());
+    /** A test of the logging itself may have reset it. */
+    private static synchronized void attach() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.roster.server");
+        if (!logger.isAttached(APPENDER)) {
+            APPENDER.start();
+            logger.setAdditive(false);
+            logger.addAppender(APPENDER);
+            logger.setLevel(Level.WARN);
+        }
+    }
+
+    private void add(String line) {
+        if (line.contains(directory.toString())) {
+            lines.add(line);
         }
     }
 
@@ -40,6 +57,6 @@ final class LoggedWarnings extends AppenderBase<ILoggingEvent> implements AutoCl
 
     @Override
     public void close() {
-        logger.detachAppender(this);
+        OPEN.remove(this);
     }
 }
