@@ -170,7 +170,7 @@ class RepositoryApplyTest {
 
     @Test
     void theUsualFilesOfARepositoryAreSkipped() throws Exception {
-        repository("shop", "a.yaml", "LICENSE", "README_CN.md", "CHANGELOG.md", "Jenkinsfile", "NOTICE/a.yaml.bak");
+        repository("shop", "a.yaml", "LICENSE", "README_CN.adoc", "CHANGELOG.md", "Jenkinsfile", "NOTICE/a.yaml.bak");
         write("shop/NOTICE/b.yaml", "b: 1");
         write("shop/Dockerfile", "");
 

@@ -44,8 +44,8 @@ class PackedRepositoryTest {
             strings = {
                 "LICENSE",
                 "LICENSE-2.0.txt",
-                "README_CN.md",
-                "readme.zh-CN.md",
+                "README_CN.adoc",
+                "readme.zh-CN.rst",
                 "CHANGELOG.md",
                 "Jenkinsfile",
                 "a.yml.bak",
@@ -60,7 +60,7 @@ class PackedRepositoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"license", "license.properties", "changelog.xml", "readme-service.yaml", "prompt.md"})
+    @ValueSource(strings = {"license", "license.properties", "changelog.xml", "readme-service.yaml", "prompt.adoc"})
     void similarNamesAreConfigurations(String name) throws IOException {
         assertThat(names(zip("G/" + name, "1"), "")).containsExactly("G/" + name);
     }
