@@ -17,13 +17,17 @@ import io.roster.server.security.Permission;
 import io.roster.server.security.Principal;
 import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates the caller of each call by the token in its metadata or the certificate of its connection, and
  * authorizes the call. Only installed when authentication is on. Thread: any.
+ *
+ * @param ofOpenStreams see {@link ProtectedService}
  */
-record AuthInterceptor(AccessControl access, ProtectedService service) implements ServerInterceptor {
+record AuthInterceptor(AccessControl access, Permission permission, Set<String> ofOpenStreams)
+        implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -31,7 +35,7 @@ record AuthInterceptor(AccessControl access, ProtectedService service) implement
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (service.permission() == Permission.NONE) {
+        if (permission == Permission.NONE) {
             return next.startCall(call, headers);
         }
         String method = call.getMethodDescriptor().getFullMethodName();
@@ -40,7 +44,7 @@ record AuthInterceptor(AccessControl access, ProtectedService service) implement
             principal = principal(call.getAttributes(), headers, method);
             Caller caller = access.caller(
                     principal, PeerAddress.of(call.getAttributes()).address());
-            access.authorizeCall(caller, service.permission(), method);
+            access.authorizeCall(caller, permission, method);
         } catch (RegistryException refusal) {
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
@@ -59,7 +63,7 @@ record AuthInterceptor(AccessControl access, ProtectedService service) implement
             X509Certificate certificate = Connections.certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             return certificate == null ? null : access.authenticateCertificate(certificate);
         }
-        Principal outdated = service.ofOpenStreams().contains(method) ? access.outdatedLogin(token) : null;
+        Principal outdated = ofOpenStreams.contains(method) ? access.outdatedLogin(token) : null;
         return outdated != null
                 ? outdated
                 : access.authenticateToken(token, PeerAddress.of(call).address(), method);

@@ -13,7 +13,9 @@ public final class AuthInterceptors {
 
     public static ServerServiceDefinition before(ProtectedService service, AccessControl access) {
         return access.isOn()
-                ? ServerInterceptors.intercept(service.definition(), new AuthInterceptor(access, service.permission()))
+                ? ServerInterceptors.intercept(
+                        service.definition(),
+                        new AuthInterceptor(access, service.permission(), service.ofOpenStreams()))
                 : service.definition();
     }
 }
