@@ -16,6 +16,7 @@ import io.roster.client.Configs;
 import io.roster.client.InstanceList;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
+import io.roster.client.ServerStatus;
 import io.roster.client.ServiceEvent;
 import io.roster.client.ServiceName;
 import io.roster.proto.v1.ConfigGrpc;
@@ -247,9 +248,9 @@ class LocalCacheIT {
 
         Files.writeString(file, users.formatted("newer", ApiToken.random().sha256()));
 
-        await().atMost(Timeouts.EVENT)
-                .untilAsserted(() -> assertThatThrownBy(() -> client.configs().get(ConfigName.of("other")))
-                        .hasMessageStartingWith("UNAUTHENTICATED"));
+        // The server ends the session, although the client subscribes to nothing.
+        await().atMost(Timeouts.EVENT).until(() -> client.serverStatus().state() != ServerStatus.State.CONNECTED);
+        client.close();
         stop();
         assertNothingCached(client().token(token.secret()));
     }
