@@ -58,7 +58,8 @@ public final class SubstitutionTarget implements FuzzTarget {
         String type = TYPES.get(parts[0].charAt(0) % TYPES.size());
         String plain = parts[0].substring(1);
         String sealed = FixedSeal.of(plain);
-        String content = parts[1].replace("$", sealed);
+        // YAML parsers disagree about a block that ends the file without a line break; see SealedValuesTest.
+        String content = parts[1].replace("$", sealed) + (type.equals("yaml") ? "\n" : "");
         String opened;
         try {
             opened = new String(FixedSeal.KEYS.decrypt(FixedSeal.CONFIG, type, content.getBytes(UTF_8)), UTF_8);
