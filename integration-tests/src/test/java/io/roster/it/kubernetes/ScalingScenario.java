@@ -94,6 +94,8 @@ final class ScalingScenario implements AutoCloseable {
 
         release.apply(ChartVersion.RELEASED, "").succeeded();
         node.rollOut();
+        // The first write creates the Raft log on all members. On a busy machine, that takes longer than a write waits.
+        eventually(() -> node.pod(0).call("Config/Publish", "{key: %s, content: '0'}".formatted(KEY)));
         publish();
         awaitVoters(3);
     }

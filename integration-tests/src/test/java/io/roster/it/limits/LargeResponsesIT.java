@@ -18,8 +18,8 @@ import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ExportConfigsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
-import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.security.ApiToken;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -277,8 +278,15 @@ class LargeResponsesIT {
     private static boolean contains(byte[] response, String content) throws IOException {
         String start = new String(response, 0, Math.min(2, response.length), UTF_8);
         if (start.equals("PK")) {
-            return ConfigArchive.read(response).items().stream()
-                    .anyMatch(item -> new String(item.content(), UTF_8).equals(content));
+            // An export of another namespace is empty.
+            try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(response))) {
+                while (zip.getNextEntry() != null) {
+                    if (new String(zip.readAllBytes(), UTF_8).equals(content)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
         }
         return start.equals("{\"")
                 ? contains(JSON.readTree(response), content)
