@@ -28,6 +28,9 @@ public record AddressRules(NetworkMap ofServer) {
     private static final String CONNECTION = "connection";
     private static final Pattern WORD = Pattern.compile("[^,=/\\s]+");
 
+    /** A request is respelled before its limits are checked, and each word costs memory. */
+    private static final int MAX_RESPELLED_CHARS = 64 << 10;
+
     /** Reads rules; null if they are not valid. */
     public static @Nullable NetworkMap parse(String text) {
         return NetworkMap.parse(text, value -> value.equals(CONNECTION) || IpNetwork.literal(value) != null);
@@ -35,6 +38,9 @@ public record AddressRules(NetworkMap ofServer) {
 
     /** Typed rules in the spelling that servers of all versions read. */
     public static String canonical(String typed) {
+        if (typed.length() > MAX_RESPELLED_CHARS) {
+            return typed;
+        }
         return WORD.matcher(typed)
                 .replaceAll(word -> Matcher.quoteReplacement(
                         word.group().equalsIgnoreCase(CONNECTION) ? CONNECTION : Host.bare(word.group())));
