@@ -10,7 +10,7 @@ export const root = new URL('..', location.href).pathname.replace(/\/+/g, '/').s
 
 const listeners = new Set();
 
-/** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'disconnected', 'unauthenticated'. */
+/** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'disconnected', 'unauthenticated', 'stale', 'current'. */
 export function onEvent(listener) {
   listeners.add(listener);
   return () => listeners.delete(listener);
@@ -61,6 +61,21 @@ export async function call(method, request = {}) {
   }
 }
 
+let staleTimer;
+
+/** Says 'stale' until the server has a quorum again. A page may make no further call, so this asks by itself. */
+function noteStale() {
+  publish('stale');
+  staleTimer ??= setInterval(async () => {
+    const response = await fetch(`${root}/health/quorum`).catch(() => null);
+    if (!response?.ok) return;
+    clearInterval(staleTimer);
+    staleTimer = undefined;
+    publish('current');
+    publish('change');
+  }, 2000);
+}
+
 async function send(path, headers, body) {
   let response;
   try {
@@ -69,6 +84,7 @@ async function send(path, headers, body) {
     throw new CallError('unavailable', t('the server cannot be reached'));
   }
   const answer = await response.json().catch(() => ({}));
+  if (response.headers.has('Roster-Stale')) noteStale();
   // A wrong password does not end the session.
   if (response.status === 401 && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
   // Errors without a message come from a proxy.

@@ -124,6 +124,7 @@ function App() {
   const route = useRoute();
   const [state, setState] = useState('starting');
   const [isConnected, setConnected] = useState(true);
+  const [isStale, setStale] = useState(false);
   const [error, setError] = useState(null);
   const start = async () => {
     try {
@@ -141,6 +142,7 @@ function App() {
       if (event === 'unauthenticated') setState('login');
       if (event === 'connected') setConnected(true);
       if (event === 'disconnected') setConnected(false);
+      if (event === 'stale' || event === 'current') setStale(event === 'stale');
     });
   }, []);
   const [name, ...rest] = route;
@@ -182,6 +184,7 @@ function App() {
       ${section.pages.map(([path, text]) => html`<a href=${href(path)} aria-current=${path === current ? 'page' : null}>${text}</a>`)}</nav>`}
     <main id="content" tabindex="-1">
       ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows what it knew last and connects again by itself.')}</div>`}
+      ${isStale && html`<div class="notice" role="status">${t('This member has no quorum or is behind its leader. The page may be stale.')}</div>`}
       <${Page} key=${[namespace(), ...route].join('/')} path=${rest} service=${service} />
       <${Commands} />
       <${Progress} />

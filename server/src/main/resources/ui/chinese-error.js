@@ -89,5 +89,8 @@ export default {
   NO_DURABLE_ACCOUNTS: '本服务器不保存持久数据，因此只有用户文件中的账号（应为：durable=true）',
   WRITE_FAILED: '无法写入持久数据：{0}',
   WRITE_UNCERTAIN: '无法写入持久数据：{0}；该变更仍可能生效',
+  NOT_CURRENT: '此成员可能缺少最新的变更：{0}；请重试，或改用其他成员',
+  BEHIND_LEADER: '它落后于 Raft 领导者',
+  LOG_NOT_OPEN: '它的 Raft 日志未打开',
   NO_QUORUM: '拥有持久日志的服务器未达到多数',
 };

@@ -542,6 +542,7 @@ export const chinese = {
   'This is a dry run. Nothing has changed yet.': '这是试运行，尚未做任何更改。',
   'This is your draft. It is not published for all.': '这是你的草稿，尚未全量发布。',
   'This leaves no healthy instance.': '此操作后将没有健康实例。',
+  'This member has no quorum or is behind its leader. The page may be stale.': '此成员没有法定多数或落后于领导者。页面内容可能已过时。',
   'This overrides the configuration of {0}. Changes there do not apply here.':
     '此配置覆盖了 {0} 的配置，那里的变更不会在此生效。',
   'This page has no match.': '本页没有匹配项。',

@@ -75,6 +75,9 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     /** The others reject a new server until their files have it. Kubernetes needs up to 90 s to update a mounted file. */
     private static final long FILE_JOIN_TIMEOUT_MS = 300_000;
 
+    /** So the first reads of a sound member need no warning. */
+    private static final long FIRST_READ_TIMEOUT_MS = 1_000;
+
     private static final long BALANCE_MS = 1_000;
 
     private final ServerBase base;
@@ -240,6 +243,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
         if (config.cluster().isAcknowledgedByAll() && !sharedLog.awaitAcknowledgedChanges()) {
             log.warn("this server may return older configurations for a moment: other members do not answer");
+        }
+        try {
+            Threads.await(sharedLog.readIndex().whenCurrent(), FIRST_READ_TIMEOUT_MS, "asking for a quorum");
+        } catch (IOException unconfirmed) {
+            log.debug("the first reads may be stale: {}", unconfirmed.getMessage());
         }
     }
 

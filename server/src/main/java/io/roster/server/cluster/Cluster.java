@@ -11,6 +11,7 @@ import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.OtherSubscribers;
+import io.roster.server.config.ReadIndex;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,11 @@ public record Cluster(
     public CompletableFuture<List<String>> change(String member, boolean isAdded) {
         return changes.apply(
                 MemberChange.newBuilder().setMember(member).setAdded(isAdded).build());
+    }
+
+    @Override
+    public ReadIndex readIndex() {
+        return sharedLog.readIndex();
     }
 
     @Override

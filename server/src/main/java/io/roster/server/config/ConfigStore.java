@@ -43,11 +43,6 @@ public interface ConfigStore {
         return false;
     }
 
-    /** Whether this server knows that it may be missing changes that other members have. */
-    default boolean mayLag() {
-        return false;
-    }
-
     /**
      * Applies a command. Its outcome comes when the change is on disk and every later read returns it; the revision of the
      * outcome is that of the change.

@@ -2,28 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import java.util.List;
-
 /**
  * Decides whether this server's data replaces what a listener has from elsewhere. Restored data does. The data of a
- * lagging member does not, nor does its absence on a server that may await a restore. Thread: any; the monitor guards
- * the barriers.
+ * lagging member does not, nor does its absence on a server that may await a restore. Thread: any.
  */
-public final class ReturningListeners {
+public record ReturningListeners(ConfigStore store, ReadIndex readIndex) {
 
-    /** Limits the writes that listeners cause. */
-    public static final long BARRIER_INTERVAL_MS = 250;
-
-    private final ConfigStore store;
-
-    private long startedBarriers;
-    private long appliedBarrier;
-    private boolean isWriting;
-    private long nextBarrierMs = Long.MIN_VALUE;
-
-    public ReturningListeners(ConfigStore store) {
-        this.store = store;
-    }
+    /** A watch that is ahead of this server first asks {@link #hasCaughtUp} after this time. */
+    public static final long FIRST_CHECK_MS = 250;
 
     /** Whether a configuration of which this server has no trace counts as removed. */
     public boolean isAbsenceRemoval() {
@@ -32,54 +18,31 @@ public final class ReturningListeners {
     }
 
     /**
-     * Whether a client that names its content by a digest must read it again.
+     * Whether a client that names its content by a digest must read it again. A digest has no order: even one of an old
+     * version may belong to a rollback that this server has missed. So the server must be current first.
      *
      * @param md5 empty if it has none
+     * @param mark the moment at which the client has named the digest
+     * @param compareAgain runs on any thread if the result was false only because this server was not current yet
      */
-    public boolean mustRead(ResolvedConfig wanted, String md5) {
-        if (wanted.md5().equals(md5)) {
+    public boolean mustRead(ResolvedConfig wanted, String md5, long mark, Runnable compareAgain) {
+        if (wanted.md5().equals(md5) || (wanted.entry() == null && !isAbsenceRemoval())) {
             return false;
         }
-        if (wanted.entry() == null && !isAbsenceRemoval()) {
-            return false;
+        if (md5.isEmpty() || readIndex.isCurrentAt(mark)) {
+            return true;
         }
-        return md5.isEmpty() || ListeningClient.revision(wanted.entry(), md5) != 0 || !store.mayLag();
+        var unused = readIndex.whenCurrent().thenRun(compareAgain);
+        return false;
     }
 
-    /** Names the present moment for {@link #hasCaughtUp}. */
-    public synchronized long mark() {
-        return startedBarriers;
+    /** Names the present moment. */
+    public long mark() {
+        return readIndex.mark();
     }
 
-    /**
-     * Whether this server has every change that any member had at a mark; if not, ask again later. The proof is a
-     * barrier: an empty command that passes through the Raft log, which a deposed leader cannot achieve.
-     */
-    public boolean hasCaughtUp(long mark, long nowMs) {
-        // A write would give an empty server a Raft log, and a restore needs a directory without one.
-        long barrier = store.configs().revision() == 0 ? 0 : startBarrier(mark, nowMs);
-        if (barrier != 0 && store.mayLag()) {
-            endBarrier(0);
-        } else if (barrier != 0) {
-            store.execute(new ConfigCommand.Batch(List.of()), outcome -> endBarrier(outcome.isApplied() ? barrier : 0));
-        }
-        synchronized (this) {
-            return appliedBarrier > mark;
-        }
-    }
-
-    /** Returns its number, or 0 if none is due. */
-    private synchronized long startBarrier(long mark, long nowMs) {
-        if (appliedBarrier > mark || isWriting || nowMs < nextBarrierMs) {
-            return 0;
-        }
-        isWriting = true;
-        nextBarrierMs = nowMs + BARRIER_INTERVAL_MS;
-        return ++startedBarriers;
-    }
-
-    private synchronized void endBarrier(long applied) {
-        isWriting = false;
-        appliedBarrier = Math.max(appliedBarrier, applied);
+    /** Whether this server has every change that any member had at a mark. An empty server may await a restore. */
+    public boolean hasCaughtUp(long mark) {
+        return store.configs().revision() > 0 && readIndex.isCurrentAt(mark);
     }
 }

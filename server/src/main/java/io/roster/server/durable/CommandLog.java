@@ -43,12 +43,12 @@ public interface CommandLog extends AutoCloseable {
     }
 
     /**
-     * Waits until this server has applied every command that any server has acknowledged before this call. A log
-     * without other servers always has.
-     *
-     * @throws IOException if that is not confirmed within a few seconds
+     * Tries once to confirm that this server has applied every command that any server has acknowledged before this
+     * call. Fails with an IOException within a few seconds if it cannot. A log without other servers always has.
      */
-    default void awaitCurrent() throws IOException {}
+    default CompletableFuture<Void> confirmCurrent() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Whether all members can apply commands of a format version. */
     default boolean accepts(int version) {

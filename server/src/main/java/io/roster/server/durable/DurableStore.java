@@ -252,7 +252,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return hasStartedEmpty;
     }
 
-    @Override
+    /** Whether this server knows that it gets no changes from a leader. */
     public boolean mayLag() {
         if (!isShared) {
             return false;
@@ -275,15 +275,25 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return commands.problems();
     }
 
+    /** See {@link CommandLog#confirmCurrent}. */
+    public CompletableFuture<Void> confirmCurrent() {
+        return commands.confirmCurrent();
+    }
+
+    /** Whether the log is being opened. */
+    public boolean isOpening() {
+        return commands.isOpening();
+    }
+
     /**
-     * Takes a backup with every write that was acknowledged before. It may wait some seconds for other members.
+     * Takes a backup of what this server has now.
      *
-     * @param allowsStale whether to take it even if this member may lack such writes
-     * @throws RegistryException UNAVAILABLE if it may lack some; FAILED_PRECONDITION if there is no durable data
+     * @param isStale whether this member may lack acknowledged writes
+     * @throws RegistryException FAILED_PRECONDITION if there is no durable data
      */
-    public LiveBackup backUp(boolean allowsStale) {
+    public LiveBackup backUp(boolean isStale) {
         checkPresent();
-        return applier.backUp(isShared, allowsStale);
+        return applier.backUp(isStale);
     }
 
     ChangeJournal journal() {

@@ -201,22 +201,10 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     /** See {@link DurableStore#backUp}. */
-    LiveBackup backUp(boolean isShared, boolean allowsStale) {
+    LiveBackup backUp(boolean isStale) {
         if (!isLoaded) {
             // An empty backup could replace a good one.
             throw RegistryException.precondition("this server has no durable data (expected: something to back up)");
-        }
-        boolean isStale = false;
-        try {
-            if (isShared) {
-                commands.awaitCurrent();
-            }
-        } catch (IOException unconfirmed) {
-            if (!allowsStale) {
-                throw RegistryException.unavailable("this member may lack acknowledged writes: "
-                        + unconfirmed.getMessage() + ". Ask another member, or accept that with --allow-stale");
-            }
-            isStale = true;
         }
         synchronized (this) {
             LiveBackup backup = new LiveBackup(state, isStale, openBackups::decrementAndGet);

@@ -5,6 +5,7 @@ package io.roster.server.durable;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.NewerVersionException;
+import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the log when it is first needed, and again after it has failed. Commands that come meanwhile are written when it is open,
- * in their order. Thread: any; only {@link #awaitOpen}, {@link #awaitCurrent} and {@link #close} block.
+ * in their order. Thread: any; only {@link #awaitOpen} and {@link #close} block.
  */
 final class ReopeningLog implements AutoCloseable {
 
@@ -140,13 +141,17 @@ final class ReopeningLog implements AutoCloseable {
         return log == null ? whileClosed.stream() : log.problems();
     }
 
-    /** See {@link CommandLog#awaitCurrent}. */
-    void awaitCurrent() throws IOException {
+    /** See {@link CommandLog#confirmCurrent}. */
+    CompletableFuture<Void> confirmCurrent() {
         CommandLog log = lastOpened();
-        if (log == null) {
-            throw new IOException("its Raft log is not open");
-        }
-        log.awaitCurrent();
+        return log == null
+                ? CompletableFuture.failedFuture(new IOException(ErrorText.LOG_NOT_OPEN.english()))
+                : log.confirmCurrent();
+    }
+
+    /** Whether the log is being opened. */
+    synchronized boolean isOpening() {
+        return opened != null && !opened.isDone();
     }
 
     /** Null while the log is being opened, and if that has failed. */

@@ -98,6 +98,9 @@ public enum ErrorText implements Template {
             "this server keeps no durable data, so it has only the accounts of the users file (expected: durable=true)"),
     WRITE_FAILED("durable data cannot be written: {0}"),
     WRITE_UNCERTAIN("durable data cannot be written: {0}; the change may still take effect"),
+    NOT_CURRENT("this member may lack the latest changes: {0}; try again, or ask another member"),
+    BEHIND_LEADER("it is behind the Raft leader"),
+    LOG_NOT_OPEN("its Raft log is not open"),
     NO_QUORUM("no majority of the servers with the durable log is connected");
 
     private final String english;

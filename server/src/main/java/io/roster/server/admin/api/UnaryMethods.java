@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.roster.server.config.ReadIndex;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -70,16 +71,24 @@ public final class UnaryMethods {
     public <Q, R> void later(MethodDescriptor<Q, R> method, BiFunction<Q, Caller, CompletableFuture<R>> body) {
         service.add(method, (call, headers) -> {
             Caller caller = CallerAttributes.of(context.access(), call.getAttributes());
+            StaleMarker<Q, R> marked = new StaleMarker<>(call);
             return ServerCalls.<Q, R>asyncUnaryCall((request, response) -> {
                         try {
                             context.clients().usages().countRequest(caller.authenticatedName());
-                            var unused = body.apply(request, caller)
-                                    .whenComplete((message, failure) -> answer(response, message, failure));
+                            ReadIndex readIndex = context.members().readIndex();
+                            CompletableFuture<R> result;
+                            if (CallConsistency.needsCurrentData(method, request)) {
+                                result = readIndex.whenCurrent().thenCompose(current -> body.apply(request, caller));
+                            } else {
+                                marked.markIf(method.isSafe() && readIndex.mayBeStale());
+                                result = body.apply(request, caller);
+                            }
+                            var unused = result.whenComplete((message, failure) -> answer(response, message, failure));
                         } catch (RuntimeException | Error failure) {
                             fail(response, failure);
                         }
                     })
-                    .startCall(call, headers);
+                    .startCall(marked, headers);
         });
     }
 

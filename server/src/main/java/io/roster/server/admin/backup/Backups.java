@@ -14,6 +14,7 @@ import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LiveBackup;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.OpenCalls;
@@ -116,7 +117,7 @@ public final class Backups implements Feature {
 
     private void send(Caller caller, boolean allowsStale, Transfer transfer) throws IOException {
         OpenCalls.Entry revocable = context.access().openCalls().add(caller, transfer::revoke);
-        try (LiveBackup backup = store().backUp(allowsStale)) {
+        try (LiveBackup backup = store().backUp(isStale(allowsStale))) {
             transfer.begin(BackupSummary.newBuilder()
                     .setBytes(backup.bytes())
                     .setStale(backup.isStale())
@@ -126,6 +127,20 @@ public final class Backups implements Feature {
             revocable.remove();
             running.release();
         }
+    }
+
+    /** Waits until this server is current, or until it is clear that it may not be. */
+    private boolean isStale(boolean allowsStale) {
+        Throwable failure = context.members()
+                .readIndex()
+                .whenCurrent()
+                .handle((current, unconfirmed) -> unconfirmed)
+                .join();
+        if (failure != null && !allowsStale) {
+            throw RegistryException.unavailable(
+                    Futures.cause(failure).getMessage() + ". To accept its data all the same, use --allow-stale");
+        }
+        return failure != null;
     }
 
     private DurableStore store() {

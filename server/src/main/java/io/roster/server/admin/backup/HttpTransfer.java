@@ -4,6 +4,7 @@ package io.roster.server.admin.backup;
 
 import io.roster.proto.v1.BackupSummary;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.StaleReads;
 import io.roster.server.transport.http.Download;
 import io.roster.server.transport.http.Exchange;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class HttpTransfer extends Transfer {
 
     @Override
     void begin(BackupSummary summary) {
-        exchange.setHeader("Roster-Stale", Boolean.toString(summary.getStale()));
+        exchange.setHeader(StaleReads.HEADER, Boolean.toString(summary.getStale()));
         download = exchange.download(summary.getBytes());
     }
 

@@ -167,20 +167,23 @@ public final class ConfigDelivery {
     /**
      * Whether a listener with this MD5 must read again. Never while its read would fail: it would repeat it at once.
      *
-     * @param compareAgain runs on any thread if the result was false only because the content was not decrypted yet
+     * @param mark when the listener has named the MD5; see {@link io.roster.server.config.ReturningListeners#mark}
+     * @param compareAgain runs on any thread if the result was false only because the content was not decrypted yet, or
+     *     because this server was not current
      */
-    public boolean mustRead(Caller caller, ResolvedConfig wanted, String md5, Runnable compareAgain) {
+    public boolean mustRead(Caller caller, ResolvedConfig wanted, String md5, long mark, Runnable compareAgain) {
         ConfigEntry entry = wanted.entry();
         ConfigVersion version = wanted.version();
         DecryptedContents known = decrypted;
         if (entry == null || !decryptsFor(caller, entry)) {
-            return configs.returning().mustRead(wanted, md5);
+            return configs.returning().mustRead(wanted, md5, mark, compareAgain);
         }
         if (version != null && known.md5(entry.key(), version) == null) {
             known.findMd5(entry.key(), version, threads, compareAgain);
             return false;
         }
-        return configs.returning().mustRead(wanted, storedMd5(wanted, md5, each -> known.md5(entry.key(), each)));
+        return configs.returning()
+                .mustRead(wanted, storedMd5(wanted, md5, each -> known.md5(entry.key(), each)), mark, compareAgain);
     }
 
     /** The stored MD5 of the version that a client names by the MD5 of what it has received. Safe to show. */

@@ -98,7 +98,7 @@ public final class ConfigOperations {
         this.members = members;
         this.delivery = new ConfigDelivery(this, access);
         this.secretChecks = new SecretChecks(this, delivery);
-        this.returning = new ReturningListeners(store);
+        this.returning = new ReturningListeners(store, members.readIndex());
         this.endings = new ListenerEndings(store::configs, clock::nowMs);
         members.others().answer(LISTENED_CONFIGS, address -> listenedHere(new String(address, StandardCharsets.UTF_8)));
         store.listen(clients);

@@ -30,6 +30,7 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
     public void addHealthRoutes(Router router) {
         router.addShort("GET", "/health/live", PlainApi.INSTANCE, Permission.NONE, this::live);
         router.addShort("GET", "/health/ready", PlainApi.INSTANCE, Permission.NONE, this::ready);
+        router.addShort("GET", "/health/quorum", PlainApi.INSTANCE, Permission.NONE, this::readyWithQuorum);
         // The default request of HAProxy's "option httpchk".
         router.addShort("OPTIONS", "/", PlainApi.INSTANCE, Permission.NONE, this::ready);
     }
@@ -43,6 +44,15 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
         exchange.json(
                 now == ServerState.READY ? 200 : 503,
                 new Health(now.text(), durableLog.get().trouble(), members.problem()));
+    }
+
+    /** For load balancers in front of pipelines, which need a member that can decide. */
+    private void readyWithQuorum(Exchange exchange) {
+        if (state.get() == ServerState.READY && members.readIndex().mayBeStale()) {
+            exchange.json(503, new Health("no quorum", durableLog.get().trouble(), members.problem()));
+        } else {
+            ready(exchange);
+        }
     }
 
     /** Any other request to a server that starts. */

@@ -39,6 +39,11 @@ abstract class ConfigCommand extends ServerCommand {
         return group.config(name);
     }
 
+    /** Whether its reads must reflect every acknowledged change, as those of changes and comparisons must. */
+    boolean isLinearizable() {
+        return true;
+    }
+
     /** @param revision 0 for what this caller would get */
     final Configuration get(Connection server, long revision) {
         return server.configs().get(request(revision).build());
@@ -48,6 +53,7 @@ abstract class ConfigCommand extends ServerCommand {
         return GetConfigRequest.newBuilder()
                 .setKey(key())
                 .setRevision(revision)
+                .setLinearizable(isLinearizable())
                 // Without a name, it could be taken for a canary client on the same host.
                 .putLabels("app", "roster-cli");
     }
@@ -61,7 +67,10 @@ abstract class ConfigCommand extends ServerCommand {
 
     final ConfigHistoryResponse history(Connection server) {
         return server.configs()
-                .history(ConfigHistoryRequest.newBuilder().setKey(key()).build());
+                .history(ConfigHistoryRequest.newBuilder()
+                        .setKey(key())
+                        .setLinearizable(isLinearizable())
+                        .build());
     }
 
     /** The revision in force; 0 if there is none. */

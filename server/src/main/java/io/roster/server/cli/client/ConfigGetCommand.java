@@ -42,6 +42,16 @@ final class ConfigGetCommand extends ConfigCommand {
                     + " change. With --follow, its failure rejects the version.")
     private @Nullable String command;
 
+    @Option(
+            names = "--linearizable",
+            description = "Fail unless a quorum confirms that the member has every acknowledged change.")
+    private boolean isLinearizable;
+
+    @Override
+    boolean isLinearizable() {
+        return isLinearizable;
+    }
+
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
         checkOptions();
@@ -67,6 +77,9 @@ final class ConfigGetCommand extends ConfigCommand {
     private void checkOptions() {
         if (isFollowing && revision != 0) {
             throw invocation.wrong("--follow and --revision exclude each other");
+        }
+        if (isFollowing && isLinearizable) {
+            throw invocation.wrong("--follow and --linearizable exclude each other");
         }
         if (command != null && (file == null || command.isBlank())) {
             throw invocation.wrong("--exec needs a command, and --to");

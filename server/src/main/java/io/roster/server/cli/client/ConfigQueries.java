@@ -125,6 +125,11 @@ final class ConfigQueries {
                             each.getMessage()));
             print(history, table, out);
         }
+
+        @Override
+        boolean isLinearizable() {
+            return false;
+        }
     }
 
     @Command(description = "Lists the clients that listen to a configuration, and the revision that each one has.")
@@ -164,6 +169,11 @@ final class ConfigQueries {
                 case STATE_REJECTED -> "rejected: " + listener.getError();
                 case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
             };
+        }
+
+        @Override
+        boolean isLinearizable() {
+            return false;
         }
     }
 

@@ -26,6 +26,7 @@ import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,8 @@ final class Connection implements AutoCloseable {
 
     /** Empty for a server without authentication. */
     private Supplier<String> token = () -> "";
+
+    private StaleWarning staleWarning = new StaleWarning(warning -> {});
 
     private Connection(ServerAddress address) throws IOException {
         HttpChannel channel = address.overHttp();
@@ -88,6 +91,10 @@ final class Connection implements AutoCloseable {
 
     String token() {
         return token.get();
+    }
+
+    void warnOfStaleReads(Consumer<String> warn) {
+        staleWarning = new StaleWarning(warn);
     }
 
     void use(String secret) {
@@ -159,7 +166,7 @@ final class Connection implements AutoCloseable {
 
     /** The channel for unary calls, with the credentials of the caller. */
     Channel channel() {
-        return authenticated(http == null ? grpc() : http);
+        return ClientInterceptors.intercept(authenticated(http == null ? grpc() : http), staleWarning);
     }
 
     private Channel grpc() {

@@ -12,6 +12,7 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.RecordFile;
 import io.roster.server.storage.UnusableRecordsException;
+import io.roster.server.transport.StaleReads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,7 +97,7 @@ final class DownloadBackupCommand extends ServerCommand {
             body.transferTo(target);
         }
         // A proxy may drop the header.
-        return allowsStale && !"false".equals(http.getHeaderField("Roster-Stale"));
+        return allowsStale && !"false".equals(http.getHeaderField(StaleReads.HEADER));
     }
 
     private boolean overGrpc(Connection server, OutputStream target) throws IOException {

@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.roster.proto.xds.Listener;
+import io.roster.server.transport.StaleReads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -189,6 +190,7 @@ final class HttpChannel extends Channel {
         public void sendMessage(Q request) {
             Listener<R> responses = Objects.requireNonNull(listener);
             Status status = Status.OK;
+            Metadata trailers = new Metadata();
             try {
                 HttpURLConnection http = post(request);
                 if (http.getResponseCode() == HttpURLConnection.HTTP_OK) {
@@ -199,10 +201,13 @@ final class HttpChannel extends Channel {
                 } else {
                     status = refusal(http);
                 }
+                if (http.getHeaderField(StaleReads.HEADER) != null) {
+                    trailers.put(StaleReads.TRAILER, "true");
+                }
             } catch (IOException failure) {
                 status = Status.UNAVAILABLE.withCause(failure);
             }
-            responses.onClose(status, new Metadata());
+            responses.onClose(status, trailers);
         }
 
         private HttpURLConnection post(Q request) throws IOException {

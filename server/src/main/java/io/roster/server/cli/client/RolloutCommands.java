@@ -69,6 +69,11 @@ final class RolloutCommands {
                 throw CommandException.found("the programs have the content of before");
             }
         }
+
+        @Override
+        boolean isLinearizable() {
+            return false;
+        }
     }
 
     @Command(

@@ -66,6 +66,7 @@ abstract class ServerCommand {
             invocation.warnOfIgnored("with --user or ROSTER_USER", "--token-file");
         }
         try (Connection server = connection.open()) {
+            server.warnOfStaleReads(invocation::warn);
             try {
                 run(server, out);
             } finally {

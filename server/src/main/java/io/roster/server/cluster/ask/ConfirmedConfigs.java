@@ -55,9 +55,4 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     public boolean hasStartedEmpty() {
         return next.hasStartedEmpty();
     }
-
-    @Override
-    public boolean mayLag() {
-        return next.mayLag();
-    }
 }

@@ -2,13 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.config.ReadIndex;
 import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LogStatuses;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,7 @@ public final class SharedLog implements AutoCloseable {
     private volatile @Nullable DurableStore durable;
 
     private volatile EventLoop.@Nullable Timer timer;
+    private volatile @Nullable ClusterReadIndex readIndex;
 
     public SharedLog(Membership membership, LogMembers logMembers, LogProgress progress, EventLoop loop) {
         this.membership = membership;
@@ -55,6 +61,32 @@ public final class SharedLog implements AutoCloseable {
                 store.openForOthers();
             }
         });
+        ClusterReadIndex rounds = new ClusterReadIndex(loop, () -> confirmCurrent(store), store::isOpening);
+        readIndex = rounds;
+        rounds.start();
+    }
+
+    public ReadIndex readIndex() {
+        return Objects.<ReadIndex>requireNonNullElse(readIndex, ReadIndex.ALWAYS_CURRENT);
+    }
+
+    /** A member without a log is current if a quorum has none either: then no change was ever acknowledged. */
+    private CompletableFuture<Void> confirmCurrent(DurableStore store) {
+        if (store.isOpen() || store.hasLog() || membership.view().isLogElsewhere()) {
+            return store.confirmCurrent();
+        }
+        return LogStatuses.ask(logMembers, this::isQuorum).thenCompose(others -> {
+            if (!isQuorum(others)) {
+                return CompletableFuture.failedFuture(new IOException(ErrorText.NO_QUORUM.english()));
+            }
+            return others.values().stream().anyMatch(LogStatus::getHasLog)
+                    ? store.confirmCurrent()
+                    : CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private boolean isQuorum(Map<String, LogStatus> others) {
+        return others.size() + 1 > logMembers.size() / 2;
     }
 
     /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */
@@ -113,6 +145,9 @@ public final class SharedLog implements AutoCloseable {
     public void close() {
         if (timer != null) {
             timer.cancel();
+        }
+        if (readIndex != null) {
+            readIndex.close();
         }
     }
 }

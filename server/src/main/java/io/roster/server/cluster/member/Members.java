@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.member;
 
+import io.roster.server.config.ReadIndex;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.List;
@@ -20,6 +21,11 @@ public interface Members {
 
     default OtherSubscribers subscribers() {
         return OtherSubscribers.NONE;
+    }
+
+    /** Whether this server's durable data is current. */
+    default ReadIndex readIndex() {
+        return ReadIndex.ALWAYS_CURRENT;
     }
 
     default OtherServers others() {

@@ -14,6 +14,7 @@ import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -214,11 +215,13 @@ final class LogGroup {
     }
 
     LogStatus status(AppliedDigests digests) {
+        // The term first: a former leader must not name its commit index together with a later term.
+        long term = info().getCurrentTerm();
         return digests.addTo(peers.status(copies()))
                 .setHasLog(hasLog())
                 .setVersion(VersionTable.KNOWN.newest())
                 .setCommitted(info().isLeaderReady() ? division.getRaftLog().getLastCommittedIndex() : -1)
-                .setTerm(info().getCurrentTerm())
+                .setTerm(term)
                 .build();
     }
 
@@ -251,12 +254,13 @@ final class LogGroup {
     }
 
     /**
-     * An index that includes every entry that was committed before this call; -1 if none is known now. It is the
-     * leader's commit index, once a quorum has confirmed that there is no later term (Raft's read index).
+     * An index that includes every entry that was committed before the members were asked; -1 if their answers do not
+     * show one. It is the leader's commit index, once a quorum has confirmed that there is no later term (Raft's read
+     * index).
      */
-    long readIndex(AppliedDigests digests) throws IOException {
-        Map<String, LogStatus> statuses = statuses(peers, false);
-        statuses.put(peers.self(), status(digests));
+    long readIndex(LogStatus own, Map<String, LogStatus> others) {
+        Map<String, LogStatus> statuses = new HashMap<>(others);
+        statuses.put(peers.self(), own);
         String name = leader();
         LogStatus leader = name == null ? null : statuses.get(name);
         if (leader == null || leader.getCommitted() <= 0 || !isShared()) {

@@ -5,13 +5,16 @@ package io.roster.server.durable.ratis;
 import com.google.common.io.Closeables;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
+import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.DurableLogView;
 import io.roster.server.durable.LogPeers;
+import io.roster.server.durable.LogStatuses;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
+import io.roster.server.text.ErrorText;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
@@ -66,8 +70,8 @@ public final class RatisLog implements CommandLog {
     /** The next leader must first have all entries. */
     static final long TRANSFER_TIMEOUT_MS = 3_000;
 
-    /** Long enough for an election. */
-    private static final long CURRENT_TIMEOUT_MS = 5_000;
+    /** A member that is further behind its leader does not count as current. */
+    private static final long CATCH_UP_TIMEOUT_MS = 2_000;
 
     private static final long PROGRESS_MS = 1_000;
     private static final long CHECK_MS = 300;
@@ -423,19 +427,29 @@ public final class RatisLog implements CommandLog {
     }
 
     @Override
-    public void awaitCurrent() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CURRENT_TIMEOUT_MS);
-        long index = group.readIndex(machine.digests());
-        while (index < 0 || info.getLastAppliedIndex() < index) {
-            String reason = whyNotApplied();
-            if (!reason.isEmpty()) {
-                throw new IOException(reason);
-            } else if (System.nanoTime() - deadline > 0) {
-                throw new IOException(index < 0 ? "it reaches no leader with a quorum" : "it is behind the leader");
-            }
-            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "waiting for the Raft log");
-            index = index < 0 ? group.readIndex(machine.digests()) : index;
+    public CompletableFuture<Void> confirmCurrent() {
+        LogStatus own = group.status(machine.digests());
+        return LogStatuses.ask(peers, others -> group.readIndex(own, others) >= 0)
+                .thenCompose(others -> whenApplied(
+                        () -> group.readIndex(own, others),
+                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CATCH_UP_TIMEOUT_MS)));
+    }
+
+    /** The index is asked for again, because the entries on the way may change the voters that must confirm it. */
+    private CompletableFuture<Void> whenApplied(LongSupplier readIndex, long deadlineNs) {
+        long applied = info.getLastAppliedIndex();
+        long index = readIndex.getAsLong();
+        if (index < 0) {
+            return CompletableFuture.failedFuture(new IOException(ErrorText.NO_QUORUM.english()));
+        } else if (applied >= index) {
+            return CompletableFuture.completedFuture(null);
+        } else if (System.nanoTime() - deadlineNs > 0) {
+            return CompletableFuture.failedFuture(new IOException(ErrorText.BEHIND_LEADER.english()));
         }
+        return CompletableFuture.completedFuture(readIndex)
+                .thenComposeAsync(
+                        same -> whenApplied(same, deadlineNs),
+                        CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
     @Override

@@ -34,7 +34,7 @@ class LogHealthTest {
                     .findFirst()
                     .orElseThrow();
             logs.disconnect(lost);
-            assertThatThrownBy(lost.log()::awaitCurrent).isInstanceOf(IOException.class);
+            assertThatThrownBy(lost.log().confirmCurrent()::join).hasCauseInstanceOf(IOException.class);
             eventually(() -> lost.log().view().problem().startsWith("no leader of the durable log has reached"));
             eventually(() -> logs.members().stream()
                     .anyMatch(member ->
@@ -87,7 +87,7 @@ class LogHealthTest {
             // Applying a command needs this monitor.
             synchronized (hanging.commands()) {
                 append(followers.get(1), "b");
-                assertThatThrownBy(hanging.log()::awaitCurrent).isInstanceOf(IOException.class);
+                assertThatThrownBy(hanging.log().confirmCurrent()::join).hasCauseInstanceOf(IOException.class);
                 eventually(() -> hanging.log()
                         .problems()
                         .anyMatch(each -> each.kind() == Problem.Kind.LOG_NOT_APPLIED
@@ -95,7 +95,10 @@ class LogHealthTest {
             }
 
             eventually(() -> hanging.log().problems().findAny().isEmpty());
-            hanging.log().awaitCurrent();
+            eventually(() -> hanging.log()
+                    .confirmCurrent()
+                    .handle((current, failure) -> failure == null)
+                    .join());
             assertThat(hanging.applied()).contains("b");
         }
     }

@@ -48,7 +48,7 @@ class ResumedConfigWatchTest {
                         .setContent("new")
                         .setForce(true)
                         .build());
-        server.node().advance(ReturningListeners.BARRIER_INTERVAL_MS);
+        server.node().advance(ReturningListeners.FIRST_CHECK_MS);
 
         assertThat(received.messages())
                 .extracting(event -> event.getConfig().getContent())

@@ -98,6 +98,9 @@ final class ConfigListening implements ListeningClients.Waiter {
         /** Of the content that the client has. */
         private String md5;
 
+        /** When the client has last named a content that it does not have from this connection. */
+        private long mark;
+
         /** The MD5 of a content that is too long for this protocol; empty if there was none. The client is not notified of it. */
         private String tooLongMd5 = "";
 
@@ -112,7 +115,8 @@ final class ConfigListening implements ListeningClients.Waiter {
         /** The notifications since the last change. */
         private int notifications;
 
-        Listener(ConfigBody.Listened name) {
+        Listener(ConfigBody.Listened name, long mark) {
+            this.mark = mark;
             this.name = name;
             this.md5 = name.md5();
         }
@@ -260,8 +264,10 @@ final class ConfigListening implements ListeningClients.Waiter {
             Budget.Reservation counted = memory == null ? context.shared().listening(caller) : memory;
             memory = counted;
             counted.add(bytes(key));
-            listener = new Listener(name);
+            listener = new Listener(name, configs.returning().mark());
             listeners.put(key, listener);
+        } else if (!listener.md5.equals(name.md5())) {
+            listener.mark = configs.returning().mark();
         }
         listener.name = name;
         listener.md5 = name.md5();
@@ -290,7 +296,8 @@ final class ConfigListening implements ListeningClients.Waiter {
         ResolvedConfig wanted = configs.all().resolve(key, client);
         String present = wanted.md5();
         ConfigDelivery delivery = configs.delivery();
-        boolean mustRead = delivery.mustRead(caller, wanted, listener.md5, () -> loop.execute(() -> compareAgain(key)));
+        boolean mustRead = delivery.mustRead(
+                caller, wanted, listener.md5, listener.mark, () -> loop.execute(() -> compareAgain(key)));
         listener.isUnconfirmed = !mustRead && !present.equals(delivery.storedMd5(caller, wanted, listener.md5));
         return mustRead
                 && (present.isEmpty() || !present.equals(listener.tooLongMd5))

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -67,6 +68,9 @@ final class FuzzyWatch {
     private final Set<ServiceName> changed = new LinkedHashSet<>();
     private Predicate<ServiceName> readable = name -> false;
     private boolean isSynchronizing;
+
+    /** Completes when this server is current for the names that the client has sent last. */
+    private CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
 
     /** Whether the client still expects the message that marks the end of the first batches. */
     private boolean isInitializing;
@@ -195,8 +199,14 @@ final class FuzzyWatch {
     private void queueBatches(List<ServiceName> known, List<ServiceName> matching, boolean initially) {
         sent.clear();
         List<Change> changes = new ArrayList<>();
+        CompletableFuture<Void> confirmation = names.whenCurrent();
+        current = confirmation;
+        boolean isAbsenceRemoval = isCurrent() && !names.mayBeIncomplete();
+        if (!isAbsenceRemoval && !names.mayBeIncomplete()) {
+            var unused = confirmation.thenRun(() -> loop.execute(this::removeMissing));
+        }
         for (ServiceName name : known) {
-            if (!names.exists(name) && !names.mayBeIncomplete()) {
+            if (!names.exists(name) && isAbsenceRemoval) {
                 changes.add(new Change(name, false));
             } else if (sent.size() < MAX_MATCHES) {
                 sent.add(name);
@@ -220,10 +230,16 @@ final class FuzzyWatch {
         }
     }
 
-    /** Startup grace has ended: sends the removal of names that the client knows and that do not exist. */
-    void endStartupGrace() {
-        sent.stream().filter(name -> !names.exists(name)).forEach(changed::add);
-        send();
+    private boolean isCurrent() {
+        return current.isDone() && !current.isCompletedExceptionally();
+    }
+
+    /** Sends the removal of names that the client knows and that do not exist, unless this server may be behind. */
+    void removeMissing() {
+        if (isCurrent()) {
+            sent.stream().filter(name -> !names.exists(name)).forEach(changed::add);
+            send();
+        }
     }
 
     /** Sends queued batches and changes while the stream can take messages. */

@@ -103,7 +103,7 @@ final class FuzzyWatches {
     }
 
     void endStartupGrace() {
-        watches.values().forEach(FuzzyWatch::endStartupGrace);
+        watches.values().forEach(FuzzyWatch::removeMissing);
     }
 
     /** Permissions have changed. */

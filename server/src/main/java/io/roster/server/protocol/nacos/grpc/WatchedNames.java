@@ -13,6 +13,7 @@ import io.roster.server.security.Caller;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,11 @@ sealed interface WatchedNames {
 
     /** Whether a name that does not exist may only be late. */
     boolean mayBeIncomplete();
+
+    /** Completes when this server has the names that a client may know from other members; may fail. */
+    default CompletableFuture<Void> whenCurrent() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     Predicate<ServiceName> readable(Caller caller);
 
@@ -113,6 +119,11 @@ sealed interface WatchedNames {
         @Override
         public boolean mayBeIncomplete() {
             return false;
+        }
+
+        @Override
+        public CompletableFuture<Void> whenCurrent() {
+            return configs.returning().readIndex().whenCurrent();
         }
 
         @Override

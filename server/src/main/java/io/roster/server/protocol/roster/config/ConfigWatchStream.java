@@ -195,7 +195,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                     .setRevision(from.revision())
                     .setUnconfirmed(true)
                     .build());
-            awaitCatchUp(configs.returning().mark(), ReturningListeners.BARRIER_INTERVAL_MS);
+            awaitCatchUp(configs.returning().mark(), ReturningListeners.FIRST_CHECK_MS);
         } else {
             findNews();
         }
@@ -210,7 +210,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                                 return;
                             }
                             if (from.revision() <= configs.all().revision()
-                                    || configs.returning().hasCaughtUp(mark, loop().nowMs())) {
+                                    || configs.returning().hasCaughtUp(mark)) {
                                 findNews();
                             } else {
                                 awaitCatchUp(mark, Math.min(2 * delayMs, MAX_CATCH_UP_CHECK_MS));

@@ -16,6 +16,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.PartialMessageBudget;
+import io.roster.server.transport.StaleReads;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.ElementLimit;
 import io.roster.server.transport.http.Exchange;
@@ -123,6 +124,7 @@ final class HttpMethod<Q, R> {
                         new UnaryCall<>(
                                 method,
                                 CallerAttributes.of(exchange.caller().principal(), exchange.peer()),
+                                () -> exchange.setHeader(StaleReads.HEADER, "true"),
                                 response -> send(exchange, response, isJson),
                                 failure -> exchange.continueLater(() -> exchange.fail(failure))),
                         new Metadata());

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.roster.server.transport.StaleReads;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,20 +22,24 @@ final class UnaryCall<Q, R> extends ServerCall<Q, R> {
 
     private final MethodDescriptor<Q, R> method;
     private final Attributes attributes;
+    private final Runnable onStale;
     private final Consumer<R> onResponse;
     private final Consumer<MessageError> onFailure;
     private volatile @Nullable R response;
 
     /**
      * @param attributes name the caller
+     * @param onStale runs before the answer if that may be stale
      */
     UnaryCall(
             MethodDescriptor<Q, R> method,
             Attributes attributes,
+            Runnable onStale,
             Consumer<R> onResponse,
             Consumer<MessageError> onFailure) {
         this.method = method;
         this.attributes = attributes;
+        this.onStale = onStale;
         this.onResponse = onResponse;
         this.onFailure = onFailure;
     }
@@ -52,6 +57,9 @@ final class UnaryCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void close(Status status, Metadata trailers) {
+        if (trailers.containsKey(StaleReads.TRAILER)) {
+            onStale.run();
+        }
         if (status.isOk()) {
             onResponse.accept(Objects.requireNonNull(response, "a call without a response"));
         } else {

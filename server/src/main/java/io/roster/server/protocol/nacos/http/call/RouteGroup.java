@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.http.call;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.Permission;
 import io.roster.server.security.Role;
+import io.roster.server.transport.StaleReads;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.RequestCall;
@@ -28,22 +29,30 @@ public final class RouteGroup {
     private final HttpContext context;
     private final RequestCall before;
     private final boolean isShort;
+    private final boolean needsCurrentData;
 
     private RouteGroup(
-            Router router, String base, HttpApi api, HttpContext context, RequestCall before, boolean isShort) {
+            Router router,
+            String base,
+            HttpApi api,
+            HttpContext context,
+            RequestCall before,
+            boolean isShort,
+            boolean needsCurrentData) {
         this.router = router;
         this.base = base;
         this.api = api;
         this.context = context;
         this.before = before;
         this.isShort = isShort;
+        this.needsCurrentData = needsCurrentData;
     }
 
     /**
      * @param before called before the call of each route; may throw a refusal
      */
     public RouteGroup(Router router, String base, HttpApi api, HttpContext context, RequestCall before) {
-        this(router, base, api, context, before, false);
+        this(router, base, api, context, before, false, false);
     }
 
     public RouteGroup(Router router, String base, HttpApi api, HttpContext context) {
@@ -52,7 +61,15 @@ public final class RouteGroup {
 
     /** The same group for calls that need only microseconds; see {@link Router#addShort}. */
     public RouteGroup ofShortCalls() {
-        return new RouteGroup(router, base, api, context, before, true);
+        return new RouteGroup(router, base, api, context, before, true, false);
+    }
+
+    /**
+     * The same group for changes that may find that there is nothing to do. They wait until this server is current, and
+     * fail without a quorum.
+     */
+    public RouteGroup withCurrentData() {
+        return new RouteGroup(router, base, api, context, before, false, true);
     }
 
     public RouteGroup get(String path, Permission permission, RequestCall call) {
@@ -110,6 +127,13 @@ public final class RouteGroup {
         return exchange -> {
             context.shared().clients().usages().countRequest(exchange.caller().authenticatedName());
             before.answer(exchange);
+            if (needsCurrentData) {
+                context.answerWhenCurrent(exchange, call);
+                return;
+            }
+            if (exchange.isRead() && context.readIndex().mayBeStale()) {
+                exchange.setHeader(StaleReads.HEADER, "true");
+            }
             call.answer(exchange);
         };
     }

@@ -43,11 +43,13 @@ final class ConfigAdminCalls extends NacosCalls {
                     "yyyy-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
+    private final HttpContext context;
     private final ConfigCalls calls;
     private final ConfigTransferCalls transfers;
 
     ConfigAdminCalls(HttpContext context, ConfigCalls calls, ConfigTransferCalls transfers) {
         super(context);
+        this.context = context;
         this.transfers = transfers;
         this.calls = calls;
     }
@@ -173,9 +175,9 @@ final class ConfigAdminCalls extends NacosCalls {
     void publishOrImport(Exchange exchange) {
         Parameters parameters = exchange.parameters();
         if (parameters.flag("import", false)) {
-            transfers.importAll(exchange);
+            context.answerWhenCurrent(exchange, transfers::importAll);
         } else if (parameters.flag("clone", false)) {
-            transfers.copy(exchange);
+            context.answerWhenCurrent(exchange, transfers::copy);
         } else {
             calls.publish(exchange);
         }

@@ -14,6 +14,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.ReadIndex;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -263,17 +264,29 @@ final class ConfigCalls extends NacosCalls {
      */
     void listen(Exchange exchange) {
         Map<ConfigKey, ConfigPolls.Listened> listened = read(exchange);
-        ConfigClient client = client(exchange);
+        ReadIndex readIndex = shared.admin().members().readIndex();
+        long mark = readIndex.mark();
+        long waitMs = exchange.header("Long-Pulling-Timeout-No-Hangup") == null ? requestedMs(exchange) : 0;
+        if (waitMs > 0 || readIndex.isCurrentAt(mark) || readIndex.mayBeStale()) {
+            listen(exchange, listened, mark, waitMs);
+        } else {
+            // This poll is not held, so it can learn of a change only now.
+            exchange.answerWhen(
+                    readIndex.whenCurrent().exceptionally(unconfirmed -> null),
+                    ended -> listen(exchange, listened, mark, waitMs));
+        }
+    }
 
+    private void listen(Exchange exchange, Map<ConfigKey, ConfigPolls.Listened> listened, long mark, long waitMs) {
+        ConfigClient client = client(exchange);
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
             // A content that is not decrypted yet is compared while this poll is held, or by the next one.
             if (configs.delivery()
-                    .mustRead(exchange.caller(), configs.all().resolve(key, client), each.md5(), () -> {})) {
+                    .mustRead(exchange.caller(), configs.all().resolve(key, client), each.md5(), mark, () -> {})) {
                 changed.append(each.answer());
             }
         });
-        long waitMs = exchange.header("Long-Pulling-Timeout-No-Hangup") == null ? requestedMs(exchange) : 0;
         if (exchange.header("Long-Pulling-Timeout") == null) {
             // The oldest clients read the answer here.
             exchange.setHeader("Probe-Modify-Response-New", changed.toString());

@@ -110,6 +110,7 @@ final class ConfigPolls {
         private final ConfigClient client;
         private final Map<ConfigKey, Listened> listened;
         private final Budget.Reservation memory;
+        private final long mark = configs.returning().mark();
         private volatile boolean hasEnded;
 
         /** Until when it is shown after its end. */
@@ -187,7 +188,7 @@ final class ConfigPolls {
             String md5 = Objects.requireNonNull(listened.get(key)).md5();
             if (!hasEnded
                     && configs.delivery()
-                            .mustRead(caller, configs.all().resolve(key, client), md5, () -> onChange(key))) {
+                            .mustRead(caller, configs.all().resolve(key, client), md5, mark, () -> onChange(key))) {
                 answer(key);
             }
         }

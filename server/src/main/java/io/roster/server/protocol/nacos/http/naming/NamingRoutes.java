@@ -70,26 +70,28 @@ public final class NamingRoutes {
                 .delete("/instance", WRITE, instances::deregister)
                 .put("/instance/beat", WRITE, heartbeats::heartbeat);
         administration(version)
-                .patch("/instance", OPERATE, instances::patch)
                 .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
                 .get("/catalog/instances", READ, catalog::instances)
+                .withCurrentData()
+                .patch("/instance", OPERATE, instances::patch)
                 .put("/health", OPERATE, statuses::set);
     }
 
     /** The routes of operators that are the same in all versions. */
     private RouteGroup administration(RouteGroup version) {
-        return version.put("/instance", OPERATE, instances::replace)
-                .get("/instance", READ, instances::get)
+        version.withCurrentData()
+                .put("/instance", OPERATE, instances::replace)
                 .put("/instance/metadata/batch", OPERATE, metadata::put)
                 .delete("/instance/metadata/batch", OPERATE, metadata::delete)
-                .get("/instance/overrides", OPERATE, overrides::list)
                 .delete("/instance/override", OPERATE, overrides::remove)
                 .post("/service", OPERATE, services::create)
                 .delete("/service", OPERATE, services::remove)
                 .put("/service", OPERATE, services::update)
-                .get("/service", READ, services::get)
                 .put("/cluster", OPERATE, services::configureCluster)
                 .put("/health/instance", OPERATE, statuses::set);
+        return version.get("/instance", READ, instances::get)
+                .get("/instance/overrides", OPERATE, overrides::list)
+                .get("/service", READ, services::get);
     }
 
     private void metricsAndSwitches(RouteGroup version) {
@@ -148,7 +150,6 @@ public final class NamingRoutes {
         administration(v3)
                 .post("/instance", OPERATE, instances::register)
                 .delete("/instance", OPERATE, instances::deregister)
-                .put("/instance/partial", OPERATE, instances::patch)
                 .get("/instance/list", READ, catalog::instancesBare)
                 .get("/service/list", READ_ANY, catalog::servicesPaged)
                 .get("/service/subscribers", OPERATE, subscribers::listPaged)
@@ -156,7 +157,9 @@ public final class NamingRoutes {
                 .get("/health/checkers", READ_ANY, server::healthCheckers)
                 .get("/ops/metrics", PER_REQUEST, server::metrics)
                 .get("/ops/switches", OPERATE_ALL, switches::get)
-                .put("/ops/switches", OPERATE_ALL, switches::put);
+                .put("/ops/switches", OPERATE_ALL, switches::put)
+                .withCurrentData()
+                .put("/instance/partial", OPERATE, instances::patch);
     }
 
     private void clients(RouteGroup group, ClientFormat format) {

@@ -69,9 +69,6 @@ public final class ServerRoutes {
         new RouteGroup(router, contextPath, NacosApi.OTHER, context).get("/serverlist", NONE, server::addresses);
         new RouteGroup(router, contextPath + "/v1", NacosApi.OTHER, context)
                 .get("/console/namespaces", READ_ANY, namespaces::list)
-                .post("/console/namespaces", OPERATE_ALL, namespaces::create)
-                .put("/console/namespaces", OPERATE_ALL, namespaces::update)
-                .delete("/console/namespaces", OPERATE_ALL, namespaces::delete)
                 .get("/console/server/state", READ_ANY, server::state)
                 .get("/core/cluster/nodes", READ_ANY, server::memberList)
                 .get("/core/cluster/self", READ_ANY, server::selfWithCode)
@@ -79,16 +76,21 @@ public final class ServerRoutes {
                 .get("/ns/raft/leader", READ_ANY, server::leader)
                 .get("/ns/raft/state", READ_ANY, server::raftState)
                 .post("/auth/login", NONE, console::login)
-                .post("/auth/users/login", NONE, console::login);
+                .post("/auth/users/login", NONE, console::login)
+                .withCurrentData()
+                .post("/console/namespaces", OPERATE_ALL, namespaces::create)
+                .put("/console/namespaces", OPERATE_ALL, namespaces::update)
+                .delete("/console/namespaces", OPERATE_ALL, namespaces::delete);
         new RouteGroup(router, contextPath + "/v2", NacosApi.WRAPPED, context)
                 .get("/console/namespace/list", READ_ANY, namespaces::listWrapped)
                 .get("/console/namespace", READ_ANY, namespaces::get)
-                .post("/console/namespace", OPERATE_ALL, namespaces::create)
-                .put("/console/namespace", OPERATE_ALL, namespaces::update)
-                .delete("/console/namespace", OPERATE_ALL, namespaces::delete)
                 .get("/core/cluster/node/self", READ_ANY, server::self)
                 .get("/core/cluster/node/self/health", NONE, server::health)
-                .get("/core/cluster/node/list", READ_ANY, server::memberList);
+                .get("/core/cluster/node/list", READ_ANY, server::memberList)
+                .withCurrentData()
+                .post("/console/namespace", OPERATE_ALL, namespaces::create)
+                .put("/console/namespace", OPERATE_ALL, namespaces::update)
+                .delete("/console/namespace", OPERATE_ALL, namespaces::delete);
         new RouteGroup(router, contextPath + "/v3", NacosApi.WRAPPED, context)
                 .post("/auth/user/login", NONE, console::login)
                 .get("/admin/core/state", READ_ANY, server::state)
@@ -98,13 +100,14 @@ public final class ServerRoutes {
                 .get("/admin/core/namespace/list", READ_ANY, namespacesOfVersion3::listWrapped)
                 .get("/admin/core/namespace/check", READ_ANY, namespacesOfVersion3::check)
                 .get("/admin/core/namespace", READ_ANY, namespacesOfVersion3::get)
-                .post("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::create)
-                .put("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::update)
-                .delete("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::delete)
                 .get("/admin/core/ops/ids", READ_ANY, server::idGenerators)
                 .get("/admin/core/cluster/node/self", READ_ANY, server::self)
                 .get("/admin/core/cluster/node/self/health", NONE, server::health)
-                .get("/admin/core/cluster/node/list", READ_ANY, server::memberList);
+                .get("/admin/core/cluster/node/list", READ_ANY, server::memberList)
+                .withCurrentData()
+                .post("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::create)
+                .put("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::update)
+                .delete("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::delete);
         accounts(
                         new RouteGroup(router, contextPath + "/v1/auth", NacosApi.VERSION_1, context),
                         "/users",
@@ -125,15 +128,16 @@ public final class ServerRoutes {
 
     /** The routes about users, roles and permissions that differ only in their paths. */
     private RouteGroup accounts(RouteGroup group, String user, String role, String permission) {
-        return group.post(user, OPERATE_ALL, users::createUser)
+        group.withCurrentData()
+                .post(user, OPERATE_ALL, users::createUser)
                 .post(user + "/admin", OPERATE_ALL, users::createAdmin)
-                .put(user, OPTIONAL, users::changePassword)
                 .delete(user, OPERATE_ALL, users::deleteUser)
-                .get(user + "/search", OPERATE_ALL, users::searchUsers)
                 .post(role, OPERATE_ALL, users::addRole)
                 .delete(role, OPERATE_ALL, users::removeRole)
-                .get(role + "/search", OPERATE_ALL, users::searchRoles)
                 .post(permission, OPERATE_ALL, users::addPermission)
                 .delete(permission, OPERATE_ALL, users::removePermission);
+        return group.put(user, OPTIONAL, users::changePassword)
+                .get(user + "/search", OPERATE_ALL, users::searchUsers)
+                .get(role + "/search", OPERATE_ALL, users::searchRoles);
     }
 }

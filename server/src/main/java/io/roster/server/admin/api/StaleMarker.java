@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.api;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.roster.server.transport.StaleReads;
+
+/**
+ * A unary call that can say that its result may be stale. The trailers say it also of errors such as NOT_FOUND, and
+ * the field {@code may_be_stale} says it in the responses that have one. Thread: as the call.
+ */
+final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
+
+    private volatile boolean isMarked;
+
+    StaleMarker(ServerCall<Q, R> call) {
+        super(call);
+    }
+
+    void markIf(boolean mayBeStale) {
+        isMarked = mayBeStale;
+    }
+
+    @Override
+    public void sendMessage(R response) {
+        super.sendMessage(isMarked ? withField(response) : response);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        if (isMarked) {
+            trailers.put(StaleReads.TRAILER, "true");
+        }
+        super.close(status, trailers);
+    }
+
+    @SuppressWarnings("unchecked") // A builder builds the type that it was made of.
+    private R withField(R response) {
+        if (!(response instanceof Message message)) {
+            return response;
+        }
+        FieldDescriptor field = message.getDescriptorForType().findFieldByName("may_be_stale");
+        return field == null
+                ? response
+                : (R) message.toBuilder().setField(field, true).build();
+    }
+}
