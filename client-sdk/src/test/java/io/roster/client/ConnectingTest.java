@@ -267,6 +267,48 @@ final class ConnectingTest {
     }
 
     @Test
+    void aClientLeavesAServerWithoutAQuorumOnlyForOneThatHasIt() {
+        FakeServer lost = network.server("a:1");
+        lost.welcome = lost.welcome.toBuilder().addServers("b:1").build();
+        RosterClient client = network.client("a:1");
+        FakeServer other = network.server("b:1");
+        for (FakeServer server : List.of(lost, other)) {
+            server.answers = message -> message.getHello().getNeedsQuorum()
+                    ? FakeServer.refused(Reply.Code.CODE_UNAVAILABLE, "")
+                    : FakeServer.ok();
+        }
+        FakeServer.Stream first = lost.stream();
+
+        first.send(ServerMessage.newBuilder().setServers(Servers.newBuilder().setHasQuorum(false)));
+        network.advance(60_000);
+        assertThat(other.streams).hasSizeBetween(10, 60);
+        assertThat(client.serverStatus().address()).isEqualTo("a:1");
+        assertThat(first.isHalfClosed).isFalse();
+
+        other.answers = message -> FakeServer.ok();
+        network.advance(10_000);
+        assertThat(client.serverStatus().address()).isEqualTo("b:1");
+        int attempts = network.tried.size();
+        network.advance(60_000);
+        assertThat(network.tried).hasSize(attempts);
+    }
+
+    @Test
+    void aClientStaysWhenTheQuorumIsBack() {
+        FakeServer server = network.server("a:1");
+        var unused = network.client("a:1");
+
+        for (boolean hasQuorum : List.of(false, true)) {
+            server.stream()
+                    .send(ServerMessage.newBuilder()
+                            .setServers(Servers.newBuilder().setHasQuorum(hasQuorum)));
+        }
+        network.advance(60_000);
+
+        assertThat(server.streams).hasSize(1);
+    }
+
+    @Test
     void aClientThatMovesDeregistersAtBothServers() {
         FakeServer a = network.server("a:1");
         FakeServer b = network.server("b:1");

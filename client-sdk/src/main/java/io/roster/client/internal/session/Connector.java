@@ -47,6 +47,9 @@ public final class Connector implements Session.Owner {
     /** How long a former session stays at most after another server has taken over the client. */
     public static final long ADOPTION_TIMEOUT_MS = 30_000;
 
+    /** While its server has no quorum, the client tries another one after a random part of this time. */
+    public static final long QUORUM_SEARCH_MS = 4_000;
+
     /** The id that a server has given to a session. The client can resume the session there. */
     private record SessionId(ServerAddress address, ByteString id) {
         @Override
@@ -93,6 +96,9 @@ public final class Connector implements Session.Owner {
     /** The server has asked the client to leave, but serves it further if it cannot reach another one. */
     private boolean mayStay;
 
+    /** Set while the server of the current session has no quorum. */
+    private EventLoop.@Nullable Timer quorumSearch;
+
     private @Nullable String lastAddress;
     private @Nullable String lastError;
     private volatile ServerStatus status = new ServerStatus(ServerStatus.State.CONNECTING, null, null, null, null);
@@ -115,6 +121,10 @@ public final class Connector implements Session.Owner {
     public void connect() {
         assert loop.inLoop();
         retry = null;
+        open(false);
+    }
+
+    private void open(boolean needsQuorum) {
         if (isClosing || candidate != null) {
             return;
         }
@@ -126,7 +136,12 @@ public final class Connector implements Session.Owner {
         updateStatus();
         try {
             candidate = new Session(loop, address, target.channels().open(address), target.identity(), this);
-            candidate.open(helloTo(address), hasFailed);
+            candidate.open(
+                    helloTo(address)
+                            .setFollowsQuorum(true)
+                            .setNeedsQuorum(needsQuorum)
+                            .build(),
+                    hasFailed);
         } catch (RuntimeException e) {
             log.warn("cannot connect to {}", address, e);
             candidate = null;
@@ -139,15 +154,15 @@ public final class Connector implements Session.Owner {
      * A new session continues the last one, also at another server of the cluster. Only a session that still exists at the same
      * server is left alone: it would end before the new one is ready.
      */
-    private Hello helloTo(ServerAddress address) {
+    private Hello.Builder helloTo(ServerAddress address) {
         if (last == null) {
-            return target.hello();
+            return target.hello().toBuilder();
         }
         boolean isSameServer = last.address().equals(address);
         Hello.Builder hello = target.hello().toBuilder().setWasConnected(!isSameServer || current != null);
         return current != null && isSameServer
-                ? hello.build()
-                : hello.setSession(last.id()).setSessionNumber(++sessionNumber).build();
+                ? hello
+                : hello.setSession(last.id()).setSessionNumber(++sessionNumber);
     }
 
     /** Ends all sessions. The future completes when their streams have ended, after {@link Session#LEAVE_TIMEOUT_MS} at the latest. */
@@ -155,6 +170,7 @@ public final class Connector implements Session.Owner {
         assert loop.inLoop();
         isClosing = true;
         cancel(retry);
+        endQuorumSearch();
         cancel(steady);
         for (Session session : open(candidate, leaving, current)) {
             session.leave();
@@ -170,6 +186,7 @@ public final class Connector implements Session.Owner {
         current = session;
         candidate = null;
         hasFailed = false;
+        endQuorumSearch();
         Welcome welcome = session.welcome();
         last = new SessionId(session.address(), welcome.getSession());
         addresses.connected(welcome.getServersList());
@@ -203,6 +220,35 @@ public final class Connector implements Session.Owner {
         if (session == current) {
             addresses.learn(servers);
         }
+    }
+
+    @Override
+    public void onQuorum(Session session, boolean hasQuorum) {
+        if (session != current || isClosing) {
+            return;
+        }
+        endQuorumSearch();
+        if (!hasQuorum) {
+            log.warn(
+                    "{} has no quorum, so its data may be stale; looking for a server that has one", session.address());
+            searchQuorumLater();
+        }
+    }
+
+    /** The client stays until another server accepts it. Behind a load balancer, the same address may lead to one. */
+    private void searchQuorumLater() {
+        quorumSearch = loop.schedule(random.nextLong(QUORUM_SEARCH_MS), () -> {
+            searchQuorumLater();
+            if (retry == null && candidate == null) {
+                mayStay = true;
+                open(true);
+            }
+        });
+    }
+
+    private void endQuorumSearch() {
+        cancel(quorumSearch);
+        quorumSearch = null;
     }
 
     @Override
@@ -249,6 +295,7 @@ public final class Connector implements Session.Owner {
         if (session == current) {
             log.info("{}", error);
             current = null;
+            endQuorumSearch();
             addresses.lost();
             listener.onLost();
         } else if (session == candidate) {
@@ -271,7 +318,7 @@ public final class Connector implements Session.Owner {
 
     /** Logs the first of several failed attempts at info, so that a wrong address or certificate is visible. */
     private void logFailedAttempt(String error) {
-        if (attempt == 0 && !isClosing) {
+        if (attempt == 0 && !isClosing && quorumSearch == null) {
             log.info("{}; trying again", error);
         } else {
             log.debug("{}", error);

@@ -65,6 +65,9 @@ public final class Session {
         /** The server knows other servers of its cluster, each as host:port. */
         void onServers(Session session, List<String> servers);
 
+        /** The server has been without a quorum for long, or has one again. */
+        void onQuorum(Session session, boolean hasQuorum);
+
         void onGoAway(Session session, GoAway goAway);
 
         /** A server has rejected the credentials, or has ended a session for a missing permission. */
@@ -337,7 +340,13 @@ public final class Session {
                             .build());
                 }
             }
-            case SERVERS -> owner.onServers(this, message.getServers().getServersList());
+            case SERVERS -> {
+                if (message.getServers().hasHasQuorum()) {
+                    owner.onQuorum(this, message.getServers().getHasQuorum());
+                } else {
+                    owner.onServers(this, message.getServers().getServersList());
+                }
+            }
             case GO_AWAY -> owner.onGoAway(this, message.getGoAway());
             case BODY_NOT_SET -> {
                 // A message type of a newer server, which this client does not need.

@@ -36,6 +36,12 @@ public final class NativeServices implements Protocol {
     /** How long clients should stay away from a stopping server: about as long as a restart takes. */
     private static final long RECONNECT_DELAY_MS = 1_000;
 
+    /** Clients look for another member after this time without a quorum. It is much longer than an election. */
+    private static final long LOST_QUORUM_MS = 10_000;
+
+    /** Confined to the loop of {@link #balance}. */
+    private boolean hadQuorum = true;
+
     /** The addresses that were sent to the clients; confined to the loop of {@link #announceServers}. */
     private final Set<String> announced = new HashSet<>();
 
@@ -71,6 +77,7 @@ public final class NativeServices implements Protocol {
     @Override
     public void balance(int leaving) {
         announceServers();
+        announceQuorum();
         if (leaving > 0) {
             moveClients(leaving);
         }
@@ -88,6 +95,15 @@ public final class NativeServices implements Protocol {
     /** Asks every stream to end. */
     public void goAway(GoAway reason) {
         context.streams().goAway(reason);
+    }
+
+    /** Repeated while the quorum is missing, for the clients that have connected meanwhile. */
+    private void announceQuorum() {
+        boolean hasQuorum = context.shared().admin().members().readIndex().staleMs() < LOST_QUORUM_MS;
+        if (!hasQuorum || !hadQuorum) {
+            context.streams().onQuorum(hasQuorum);
+        }
+        hadQuorum = hasQuorum;
     }
 
     /** Sends all clients the servers of the cluster if another one has connected. Called on one loop. */

@@ -29,6 +29,9 @@ public final class OpenStreams {
         /** The servers of the cluster to which the client can connect have changed. */
         default void announce() {}
 
+        /** This server has been without a quorum for long, or has one again. May be repeated. */
+        default void onQuorum(boolean hasQuorum) {}
+
         /** Permissions have changed: ends the stream if its caller may no longer read what it is subscribed to. */
         void reauthorize();
     }
@@ -91,6 +94,10 @@ public final class OpenStreams {
 
     public void announce() {
         open.forEach(OpenStream::announce);
+    }
+
+    public void onQuorum(boolean hasQuorum) {
+        open.forEach(stream -> stream.onQuorum(hasQuorum));
     }
 
     public void reauthorize() {

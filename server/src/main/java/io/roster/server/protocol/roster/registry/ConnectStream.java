@@ -64,6 +64,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     private boolean isHalfClosed;
 
+    /** What the client was told about the quorum; null if it does not follow that. */
+    private @Nullable Boolean toldQuorum;
+
     public ConnectStream(RosterContext context, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
         this.context = context;
@@ -120,7 +123,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
                 throw RegistryException.precondition("a second hello (expected: one, as the first message)")
                         .within("hello");
             }
-            shakeHands(Handshake.read(context, caller, decoded.message()));
+            Handshake handshake = Handshake.read(context, caller, decoded.message());
+            toldQuorum = decoded.message().getHello().getFollowsQuorum() ? Boolean.TRUE : null;
+            shakeHands(handshake);
         } else if (session == null) {
             throw RegistryException.precondition(
                     inbound.bodyCase() + " before hello (expected: hello as the first message)");
@@ -277,6 +282,18 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             if (session != null && !isLeaving && !out().isClosed()) {
                 out().send(ServerMessage.newBuilder()
                         .setServers(Servers.newBuilder().addAllServers(context.servers(out().port())))
+                        .build());
+            }
+        });
+    }
+
+    @Override
+    public void onQuorum(boolean hasQuorum) {
+        onLoop(() -> {
+            if (toldQuorum != null && toldQuorum != hasQuorum && session != null && !isLeaving && !out().isClosed()) {
+                toldQuorum = hasQuorum;
+                out().send(ServerMessage.newBuilder()
+                        .setServers(Servers.newBuilder().setHasQuorum(hasQuorum))
                         .build());
             }
         });

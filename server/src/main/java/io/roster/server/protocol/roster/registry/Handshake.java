@@ -68,6 +68,10 @@ final class Handshake {
      */
     static Handshake read(RosterContext context, Caller caller, ClientMessage message) {
         Hello hello = message.getHello();
+        if (hello.getNeedsQuorum()
+                && context.shared().admin().members().readIndex().mayBeStale()) {
+            throw RegistryException.unavailable("this member has no quorum");
+        }
         try {
             check(hello);
             String namespace = hello.getNamespace().isEmpty()
