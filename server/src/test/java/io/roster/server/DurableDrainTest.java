@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,21 @@ class DurableDrainTest extends Sites {
             members.forEach(each -> assertThat(each.ports("orders")).hasSize(1));
             run(members.get(0), 0, "undrain --zone z" + (codes.indexOf(Status.Code.OK) + 1));
         }
+    }
+
+    @Test
+    void manyConcurrentDrainsOnOneServerLeaveOneInstance() throws IOException {
+        Site server = site("one");
+        register(server, "orders", 20);
+
+        List<CompletableFuture<Status.Code>> drains = IntStream.rangeClosed(1, 20)
+                .mapToObj(zone -> drain(server, "z" + zone, false))
+                .toList();
+
+        assertThat(drains.stream().map(CompletableFuture::join))
+                .filteredOn(code -> code != Status.Code.OK)
+                .containsExactly(Status.Code.FAILED_PRECONDITION);
+        assertThat(server.ports("orders")).hasSize(1);
     }
 
     @Test

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 /** The Drains service, whose calls run on threads that may wait, and the call Drain of the Operator service. */
 public final class DrainCalls {
 
-    /** How often a drain is checked. Each further check means that another drain has started meanwhile. */
-    private static final int MAX_CHECKS = 50;
+    /** How long a drain is checked again. Each further check means that another drain has started meanwhile. */
+    private static final long RECHECK_MS = 30_000;
 
     /** When the time is over, subscribers of the remaining services still get this long to confirm their lists. */
     private static final long LEAST_WAIT_MS = 100;
@@ -59,9 +59,6 @@ public final class DrainCalls {
     private final Registry registry;
     private final Callers callers;
     private final DrainEffects impact;
-
-    /** Held from the check of a drain until it is visible. Beside an older member, the log checks no revision. */
-    private final Object guard = new Object();
 
     /** The services with selected instances, and the names that are almost selected. */
     private record Found(List<Forecast> services, List<String> similar) {}
@@ -225,20 +222,19 @@ public final class DrainCalls {
 
     /** The log rejects a drain if another has started since its check. It is then checked again. */
     private Found startIfSafe(Caller caller, Selection selection, Consumer<List<Forecast>> check) {
-        synchronized (guard) {
-            for (int checks = 1; ; checks++) {
-                long revision = context.drains().revision().join();
-                Found found = find(selection);
-                check.accept(found.services());
-                try {
-                    start(caller, selection, found.services(), revision).join();
-                    return found;
-                } catch (CompletionException failure) {
-                    boolean isStale = failure.getCause() instanceof RegistryException refusal
-                            && refusal.code() == RegistryException.Code.ABORTED;
-                    if (!isStale || checks == MAX_CHECKS) {
-                        throw failure;
-                    }
+        long deadlineMs = registry.nowMs() + RECHECK_MS;
+        while (true) {
+            long revision = context.drains().revision().join();
+            Found found = find(selection);
+            check.accept(found.services());
+            try {
+                start(caller, selection, found.services(), revision).join();
+                return found;
+            } catch (CompletionException failure) {
+                boolean isStale = failure.getCause() instanceof RegistryException refusal
+                        && refusal.code() == RegistryException.Code.ABORTED;
+                if (!isStale || registry.nowMs() >= deadlineMs) {
+                    throw failure;
                 }
             }
         }

@@ -83,7 +83,7 @@ final class ConfigMirror extends Item {
     }
 
     @Override
-    synchronized List<Sentence> sync(Source source) throws IOException {
+    List<Sentence> sync(Source source) throws IOException {
         ConfigSource configs = source.configs();
         if (configs == null || !mirror.owns(key) || !mirror.mayWrite()) {
             known.forEach(gray -> mirror.agreed().set(id(gray), Agreed.ABSENT));

@@ -24,7 +24,7 @@ final class FinalComparison {
     private final SourceMirror mirror;
 
     /** The items whose result is open, each with its comparison. */
-    private final Map<Item, CompletableFuture<Void>> open = new HashMap<>();
+    private final Map<Item, CompletableFuture<?>> open = new HashMap<>();
 
     private boolean isRunning;
     private boolean hasItems;
@@ -78,7 +78,9 @@ final class FinalComparison {
     private synchronized void compareItems() {
         mirror.items()
                 .filter(item -> !(item instanceof InstanceMirror))
-                .forEach(item -> open.put(item, CompletableFuture.runAsync(item::run, mirror.otherThreads())));
+                .forEach(item -> open.put(
+                        item,
+                        CompletableFuture.completedFuture(item).thenComposeAsync(Item::run, mirror.otherThreads())));
         hasItems = true;
     }
 }

@@ -175,7 +175,7 @@ public final class HeldChanges {
                     .filter(wanted::contains)
                     .collect(Collectors.toSet());
             if (System.nanoTime() - endNanos < 0) {
-                results.mergeFrom(item.resolve(request.getDecision(), ids));
+                results.mergeFrom(item.resolve(request.getDecision(), ids).join());
             } else {
                 results.setRemaining(results.getRemaining() + ids.size());
             }

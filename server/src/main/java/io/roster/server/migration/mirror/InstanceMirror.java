@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,11 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     /** Takes over the copies that an earlier run or another server has made here, before they end with it. */
-    synchronized void adopt() {
+    CompletableFuture<?> adopt() {
+        return runInTurn(this::adoptNow);
+    }
+
+    private void adoptNow() {
         try {
             if (wanted == null && !isEnded() && own.registry().exists(service)) {
                 syncAlone();
@@ -96,14 +101,14 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     @Override
-    synchronized void syncAlone() {
+    void syncAlone() {
         own.check(service);
         List<ClaimView> claims = own.claims(service);
         writeHere(claims, update(claims, null));
     }
 
     @Override
-    synchronized List<Sentence> sync(Source source) throws IOException {
+    List<Sentence> sync(Source source) throws IOException {
         own.check(service);
         long version = mirror.plan().getVersion();
         boolean isOwned = mirror.owns(service);
@@ -162,7 +167,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
         }
     }
 
-    private synchronized WantedCopies wanted(List<ClaimView> claims) {
+    private WantedCopies wanted(List<ClaimView> claims) {
         if (wanted == null) {
             wanted = new WantedCopies(OwnSide.byKey(claims.stream()
                     .map(claim -> claim.registration().instance())
@@ -171,7 +176,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
         return wanted;
     }
 
-    private synchronized WantedCopies update(List<ClaimView> claims, @Nullable Map<InstanceKey, Instance> theirs) {
+    private WantedCopies update(List<ClaimView> claims, @Nullable Map<InstanceKey, Instance> theirs) {
         if (!isSubscribed) {
             own.registry().subscribe(service, this);
             isSubscribed = true;
@@ -233,8 +238,7 @@ final class InstanceMirror extends Item implements SnapshotListener {
     }
 
     @SuppressWarnings("ReferenceEquality") // See Source.follow.
-    private synchronized void noticeDurableChanges(
-            List<ClaimView> claims, Source.Listing now, Source.@Nullable Listing before) {
+    private void noticeDurableChanges(List<ClaimView> claims, Source.Listing now, Source.@Nullable Listing before) {
         Set<Instance> here = Set.copyOf(OwnSide.originals(claims).values().stream()
                 .filter(Instance::isPersistent)
                 .toList());
@@ -325,17 +329,17 @@ final class InstanceMirror extends Item implements SnapshotListener {
                 : MigrationText.METADATA_DIFFERS.of();
     }
 
-    /** Ends it; its copies stay. */
-    synchronized void stop() {
+    /** Ends it; its copies stay. Only for the running step. Completes when the service's durable data is compared no more. */
+    CompletableFuture<?> stop() {
         end();
-        durable.stop();
         if (isSubscribed) {
             own.registry().unsubscribe(service, this);
         }
+        return durable.stop();
     }
 
-    /** Removes its copies from the source. */
-    synchronized void removeCopies(Source source) throws IOException {
+    /** Removes its copies from the source, after it has stopped. */
+    void removeCopies(Source source) throws IOException {
         remote.update(source, source.follow(service), Map.of(), true, mirror.nowMs());
     }
 

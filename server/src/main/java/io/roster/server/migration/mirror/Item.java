@@ -14,10 +14,14 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Something that the mirror keeps equal on both sides. It is compared whenever one side reports a change, and from time to
- * time. Thread: any; its state belongs to {@link #sync}, which runs with its lock.
+ * time. Thread: any; its state belongs to the running step, see {@link #inTurn}.
  */
 abstract class Item {
     private static final Logger log = LoggerFactory.getLogger(Item.class);
@@ -42,6 +46,10 @@ abstract class Item {
     final Holds holds = new Holds();
     private final Executor threads;
     private final AtomicBoolean isRequested = new AtomicBoolean();
+
+    /** Completes when all steps until now have ended. */
+    private final AtomicReference<CompletableFuture<Void>> lastStep =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
 
     /** Since when each difference has existed. */
     private volatile Map<Sentence, Long> differences;
@@ -78,8 +86,41 @@ abstract class Item {
     /** Compares it soon. Does not block. */
     final void request() {
         if (!isEnded && isRequested.compareAndSet(false, true)) {
-            threads.execute(this::run);
+            // A running step may wait long, and no second thread should wait with it.
+            var unused = Objects.requireNonNull(lastStep.get())
+                    .thenRunAsync(
+                            () -> {
+                                var unusedResult = run();
+                            },
+                            threads);
         }
+    }
+
+    /**
+     * Runs a step after all earlier ones: on this thread if they have ended, else on the thread that ends the last one.
+     * A step waits for the source and for the Raft log, so it holds no lock.
+     */
+    final <T> CompletableFuture<T> inTurn(Supplier<T> step) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = lastStep.getAndSet(ended).thenApply(earlier -> step.get()).whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                log.error("the mirror has failed at {}", subject(), failure);
+                result.completeExceptionally(failure);
+            }
+            ended.complete(null);
+        });
+        return result;
+    }
+
+    /** The same for a step without a result. */
+    final CompletableFuture<?> runInTurn(Runnable step) {
+        return inTurn(() -> {
+            step.run();
+            return this;
+        });
     }
 
     /** The last comparison says nothing any more. */
@@ -95,8 +136,8 @@ abstract class Item {
         }
     }
 
-    /** The next comparison comes at the latest after this time. */
-    final synchronized void again(long afterMs) {
+    /** The next comparison comes at the latest after this time. Only for the running step. */
+    final void again(long afterMs) {
         dueMs = Math.min(dueMs, mirror.nowMs() + afterMs);
     }
 
@@ -115,7 +156,11 @@ abstract class Item {
     }
 
     /** Compares it now, and carries out a decision for those of the changes that are still held. */
-    final synchronized ResolveHeldChangesResponse resolve(Decision decision, Set<String> ids) {
+    final CompletableFuture<ResolveHeldChangesResponse> resolve(Decision decision, Set<String> ids) {
+        return inTurn(() -> resolveNow(decision, ids));
+    }
+
+    private ResolveHeldChangesResponse resolveNow(Decision decision, Set<String> ids) {
         ResolveHeldChangesResponse.Builder results = ResolveHeldChangesResponse.newBuilder();
         compare(new Holds.Resolution(decision, ids, results));
         if (!isCompared) {
@@ -132,12 +177,14 @@ abstract class Item {
     }
 
     /** Compares it now. */
-    final synchronized void run() {
-        isRequested.set(false);
-        compare(null);
+    final CompletableFuture<?> run() {
+        return runInTurn(() -> {
+            isRequested.set(false);
+            compare(null);
+        });
     }
 
-    private synchronized void compare(Holds.@Nullable Resolution resolution) {
+    private void compare(Holds.@Nullable Resolution resolution) {
         if (isEnded || mirror.isClosed()) {
             return;
         }
@@ -168,7 +215,7 @@ abstract class Item {
         }
     }
 
-    private synchronized void report(List<Sentence> found) {
+    private void report(List<Sentence> found) {
         Map<Sentence, Long> before = differences;
         Map<Sentence, Long> next = new LinkedHashMap<>();
         found.stream()

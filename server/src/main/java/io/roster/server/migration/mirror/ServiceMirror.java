@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ final class ServiceMirror extends Item {
     }
 
     @Override
-    synchronized List<Sentence> sync(Source source) throws IOException {
+    List<Sentence> sync(Source source) throws IOException {
         if (!mirror.owns(service) || !mirror.mayWrite()) {
             forget();
             return List.of();
@@ -130,7 +131,7 @@ final class ServiceMirror extends Item {
         return differences;
     }
 
-    private synchronized String id(String part) {
+    private String id(String part) {
         parts.add(part);
         return "service " + service + ' ' + part;
     }
@@ -380,18 +381,20 @@ final class ServiceMirror extends Item {
                         new TreeMap<>(settings.metadata()));
     }
 
-    private synchronized void forget() {
+    private void forget() {
         List.copyOf(parts).forEach(part -> mirror.agreed().set(id(part), Agreed.ABSENT));
         parts.clear();
         vacant.clear();
     }
 
     /** What another server changes from now on must not look like a change of one side later. */
-    synchronized void stop() {
+    CompletableFuture<?> stop() {
         end();
-        if (!mirror.isClosed()) {
-            forget();
-        }
+        return runInTurn(() -> {
+            if (!mirror.isClosed()) {
+                forget();
+            }
+        });
     }
 
     /** Without its health, which a check may change at any time. */

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -157,7 +158,8 @@ final class SourceMirror implements Source.Listener {
         configs.values().stream()
                 .filter(each -> each.publishedAtMs() > 0)
                 .max(Comparator.comparingLong(ConfigMirror::publishedAtMs))
-                .ifPresent(Item::run);
+                .map(Item::run)
+                .ifPresent(CompletableFuture::join);
     }
 
     private void tick() {
@@ -185,7 +187,7 @@ final class SourceMirror implements Source.Listener {
             own.services(namespace).forEach(service -> {
                 InstanceMirror item = add(service);
                 if (item != null) {
-                    item.adopt();
+                    item.adopt().join();
                 }
             });
             own.configKeys(namespace).forEach(this::add);
@@ -275,12 +277,13 @@ final class SourceMirror implements Source.Listener {
 
     /** Neither side has the service any more, or another server mirrors it. */
     void drop(ServiceName service, InstanceMirror item) {
-        item.stop();
-        services.remove(service, item);
-        // It may have returned just now.
-        if (own.registry().exists(service) || own.journal().hasChanges(Subjects.of(service))) {
-            onService(service);
-        }
+        var unused = item.stop().thenRun(() -> {
+            services.remove(service, item);
+            // It may have returned just now.
+            if (own.registry().exists(service) || own.journal().hasChanges(Subjects.of(service))) {
+                onService(service);
+            }
+        });
     }
 
     void drop(ConfigKey key, ConfigMirror item) {
@@ -362,7 +365,7 @@ final class SourceMirror implements Source.Listener {
         other.shutdown();
         Source source = source();
         if (isFinished) {
-            services.values().forEach(InstanceMirror::stop);
+            services.values().forEach(item -> item.inTurn(item::stop).join().join());
             clients.close();
             try {
                 for (InstanceMirror item : source == null ? List.<InstanceMirror>of() : services.values()) {
