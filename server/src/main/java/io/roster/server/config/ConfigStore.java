@@ -24,7 +24,7 @@ public interface ConfigStore {
         }
 
         @Override
-        public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+        public void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack) {
             ack.done(Outcome.refused(RegistryException.precondition(ErrorText.NO_DURABLE_CONFIGS.of())));
         }
 
@@ -46,8 +46,16 @@ public interface ConfigStore {
     /**
      * Applies a command. Its outcome comes when the change is on disk and every later read returns it; the revision of the
      * outcome is that of the change.
+     *
+     * @param requestKey identifies the request, so that it takes effect once although its client repeats it; 0 if there
+     *     is none
      */
-    void execute(ConfigCommand command, Ack<@Nullable Void> ack);
+    void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack);
+
+    /** The same for a request without a key. */
+    default void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+        execute(command, 0, ack);
+    }
 
     /** Adds a listener for all changes. */
     void listen(ConfigListener listener);

@@ -12,7 +12,6 @@ import io.roster.proto.v1.HeldChange;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Zones;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
@@ -286,9 +285,9 @@ public final class ChangeJournal {
         return namespaces.isEmpty() || namespaces.contains(subject.getNamespace());
     }
 
-    /** Marks a command that copies a value from the source: it is no change made here, and ends a pending one. */
-    public <T extends @Nullable Object> Ack<T> asCopy(Ack<T> ack) {
-        return Ack.keyed((COPY_KEYS << Integer.SIZE) | Integer.toUnsignedLong(lastCopy.incrementAndGet()), ack);
+    /** The request key of a command that copies a value from the source: it is no change made here, and ends a pending one. */
+    public long newCopyKey() {
+        return (COPY_KEYS << Integer.SIZE) | Integer.toUnsignedLong(lastCopy.incrementAndGet());
     }
 
     /**

@@ -81,9 +81,7 @@ final class CommandBytes {
 
     private static void check(StoredCommand stored) throws IOException {
         try {
-            if (CommandMapper.stateChange(stored) == null) {
-                var unused = CommandMapper.command(stored);
-            }
+            var unused = CommandMapper.change(stored);
         } catch (IllegalArgumentException malformed) {
             throw new IOException(malformed.getMessage(), malformed);
         }

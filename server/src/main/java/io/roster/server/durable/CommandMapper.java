@@ -43,7 +43,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Converts commands to their stored messages and back. Stateless; thread: any. */
 final class CommandMapper {
@@ -184,56 +183,67 @@ final class CommandMapper {
         return stored.setRemoveRole(((AccountCommand.RemoveRole) command).name());
     }
 
-    /** The change in an entry if it is not about a service; otherwise null. */
-    static @Nullable StateChange stateChange(StoredCommand stored) {
+    /**
+     * Decodes the command in an entry.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    static StateChange change(StoredCommand stored) {
         return switch (stored.getBodyCase()) {
-            case PUT_NAMESPACE -> {
-                StoredNamespaceChange put = stored.getPutNamespace();
-                yield change(new NamespaceCommand.Put(
-                        StoredMapper.namespace(put.getNamespace()),
-                        condition(put.getCondition()),
-                        put.getRemovesParent()));
-            }
-            case REMOVE_NAMESPACE -> change(new NamespaceCommand.Remove(stored.getRemoveNamespace()));
-            case RESTORE ->
-                (state, index) -> {
-                    state.restore(stored.getRestore());
-                    return index;
+            case PUT_NAMESPACE, REMOVE_NAMESPACE -> {
+                NamespaceCommand command = namespaceCommand(stored);
+                yield (state, index) -> {
+                    state.apply(command);
+                    return Effect.at(index);
                 };
-            case CONFIG -> change(ConfigMapper.command(stored.getConfig()), ConfigMapper.limits(stored.getConfig()));
+            }
+            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS -> {
+                AccountCommand command = accountCommand(stored);
+                yield (state, index) -> {
+                    state.apply(command, index);
+                    return Effect.at(index);
+                };
+            }
+            case CONFIG -> {
+                ConfigCommand command = ConfigMapper.command(stored.getConfig());
+                HistoryLimits limits = ConfigMapper.limits(stored.getConfig());
+                yield (state, index) -> Effect.at(state.apply(command, limits));
+            }
             case DRAIN -> {
                 DrainCommand command = TrafficMapper.command(stored.getDrain());
-                yield (state, index) -> {
-                    state.services().apply(command);
-                    return 0;
-                };
+                yield (state, index) -> Effect.of(state.services().apply(command), null);
             }
-            case PUT_ACCOUNT -> change(new AccountCommand.PutAccount(AccountMapper.account(stored.getPutAccount())));
-            case REMOVE_ACCOUNT -> change(new AccountCommand.RemoveAccount(stored.getRemoveAccount()));
-            case PUT_ROLE -> change(new AccountCommand.PutRole(AccountMapper.role(stored.getPutRole())));
-            case REVOKE_LOGINS ->
-                change(new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins())));
-            case REMOVE_ROLE -> change(new AccountCommand.RemoveRole(stored.getRemoveRole()));
-            default -> null;
+            case RESTORE -> (state, index) -> state.apply(stored.getRestore());
+            default -> {
+                DurableCommand<?> command = command(stored);
+                long base = stored.getRevisionBase();
+                yield (state, index) -> state.services().apply(command, base + index);
+            }
         };
     }
 
-    static StateChange change(NamespaceCommand command) {
-        return (state, index) -> {
-            state.apply(command);
-            return index;
+    static NamespaceCommand namespaceCommand(StoredCommand stored) {
+        if (stored.hasRemoveNamespace()) {
+            return new NamespaceCommand.Remove(stored.getRemoveNamespace());
+        }
+        StoredNamespaceChange put = stored.getPutNamespace();
+        return new NamespaceCommand.Put(
+                StoredMapper.namespace(put.getNamespace()), condition(put.getCondition()), put.getRemovesParent());
+    }
+
+    static AccountCommand accountCommand(StoredCommand stored) {
+        return switch (stored.getBodyCase()) {
+            case PUT_ACCOUNT -> new AccountCommand.PutAccount(AccountMapper.account(stored.getPutAccount()));
+            case REMOVE_ACCOUNT -> new AccountCommand.RemoveAccount(stored.getRemoveAccount());
+            case PUT_ROLE -> new AccountCommand.PutRole(AccountMapper.role(stored.getPutRole()));
+            case REMOVE_ROLE -> new AccountCommand.RemoveRole(stored.getRemoveRole());
+            case REVOKE_LOGINS -> new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins()));
+            default -> throw new IllegalArgumentException("no command about accounts: " + stored.getBodyCase());
         };
     }
 
-    static StateChange change(AccountCommand command) {
-        return (state, index) -> {
-            state.apply(command, index);
-            return index;
-        };
-    }
-
-    static StateChange change(ConfigCommand command, HistoryLimits limits) {
-        return (state, index) -> state.apply(command, limits);
+    static StoredCommand.Builder stored(DrainCommand command) {
+        return StoredCommand.newBuilder().setDrain(TrafficMapper.stored(command));
     }
 
     static StoredCommand.Builder stored(ConfigCommand command, HistoryLimits limits) {
@@ -338,18 +348,7 @@ final class CommandMapper {
                 yield new RemoveService(
                         service, remove.hasExpectedRevision() ? (Long) remove.getExpectedRevision() : null);
             }
-            case PUT_NAMESPACE,
-                    REMOVE_NAMESPACE,
-                    RESTORE,
-                    PUT_ACCOUNT,
-                    REMOVE_ACCOUNT,
-                    PUT_ROLE,
-                    REMOVE_ROLE,
-                    REVOKE_LOGINS,
-                    CONFIG,
-                    DRAIN,
-                    BODY_NOT_SET ->
-                throw new IllegalArgumentException("no command about a service: " + stored.getBodyCase());
+            default -> throw new IllegalArgumentException("no command about a service: " + stored.getBodyCase());
         };
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.PrincipalQuota;
+import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureCluster;
@@ -30,6 +31,7 @@ import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.CommonText;
@@ -40,8 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,76 +78,74 @@ public final class DurableCommands {
 
     /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
     public <T extends @Nullable Object> void write(RegistryCommand<T> command, Ack<T> ack) {
+        write(command, 0, ack);
+    }
+
+    /** The same for a request with a key; see {@link CommandExecutor}. */
+    public <T extends @Nullable Object> void write(RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (command instanceof EphemeralCommand<T> ephemeral) {
             registry.apply(ephemeral, ack);
             return;
         }
         DurableCommand<T> durable = (DurableCommand<T>) command;
-        Ack<T> counted = Ack.keyed(ack.requestKey(), outcome -> {
-            registry.count(durable, outcome.isApplied());
-            ack.done(outcome);
-        });
-        refusable(counted, () -> check(durable, counted));
-    }
-
-    private static <T extends @Nullable Object> void refusable(Ack<T> ack, Runnable step) {
-        try {
-            step.run();
-        } catch (RegistryException refusal) {
-            ack.done(Outcome.refused(refusal));
-        }
+        Futures.acknowledge(
+                CompletableFuture.completedFuture(durable).thenCompose(same -> checkAndSubmit(same, requestKey)),
+                outcome -> {
+                    registry.count(durable, outcome.isApplied());
+                    ack.done(outcome);
+                });
     }
 
     @SuppressWarnings("unchecked") // T is the type that each command returns.
-    private <T extends @Nullable Object> void check(DurableCommand<T> command, Ack<T> ack) {
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> checkAndSubmit(
+            DurableCommand<T> command, long requestKey) {
+        CompletableFuture<?> result;
         if (command instanceof SetOverride set) {
-            afterConversion(
-                    set.service(),
-                    List.of(set.key()),
-                    ack,
-                    () -> override(withoutMarks(set), (Ack<InstanceOverride>) ack));
+            result = convert(set.service(), List.of(set.key()))
+                    .thenCompose(done -> override(withoutMarks(set), requestKey));
         } else if (command instanceof RemoveOverride remove) {
-            afterConversion(remove.service(), List.of(remove.key()), ack, () -> store.submit(command, ack));
+            result = convert(remove.service(), List.of(remove.key()))
+                    .thenCompose(done -> store.submit(remove, requestKey));
         } else if (command instanceof ConfigureService configure) {
             registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
-            submitSettings(configure, configure.expectedRevision(), (Ack<ServiceSettings>) ack);
+            result = submitSettings(configure, configure.expectedRevision(), requestKey);
         } else if (command instanceof EditMetadata edit) {
-            edit(edit, (Ack<List<InstanceKey>>) ack);
+            result = edit(edit, requestKey);
         } else if (command instanceof ReplaceOverrides replace
                 && !replace.overrides().isEmpty()) {
-            change(command, List.copyOf(replace.overrides().keySet()), ack);
+            result = change(replace, List.copyOf(replace.overrides().keySet()), requestKey);
         } else if (command instanceof RegisterPersistentInstances register) {
             List<Instance> meant = register.instances().stream()
                     .map(each -> store.services().meant(register.service(), each))
                     .toList();
             var checked = new RegisterPersistentInstances(register.service(), meant, register.match());
             checkRoom(checked);
-            store.submit(checked, (Ack<@Nullable Void>) ack);
+            result = store.submit(checked, requestKey);
         } else if (command instanceof RemoveService remove) {
-            remove(remove, (Ack<@Nullable Void>) ack);
+            result = remove(remove, requestKey);
         } else if (command instanceof DeclareService declare) {
-            declare(declare, (Ack<ServiceSettings>) ack);
+            result = declare(declare, requestKey);
         } else {
             checkRoom(command);
-            store.submit(command, ack);
+            result = store.submit(command, requestKey);
         }
+        return (CompletableFuture<Outcome<T>>) result;
     }
 
-    /** Goes on when the overrides of some instances hold no drains any more, or an older member prevents that. */
-    private <T extends @Nullable Object> void afterConversion(
-            ServiceName service, List<InstanceKey> keys, Ack<T> ack, Runnable next) {
+    /** Completes when the overrides of some instances hold no drains any more, or an older member prevents that. */
+    private CompletableFuture<?> convert(ServiceName service, List<InstanceKey> keys) {
         if (!hasMarks(service, keys)) {
-            next.run();
-            return;
+            return CompletableFuture.completedFuture(null);
         }
-        store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null), outcome -> {
-            RegistryException refusal = outcome.refusal();
-            if (refusal == null || refusal.code() == RegistryException.Code.FAILED_PRECONDITION) {
-                refusable(ack, next);
-            } else {
-                ack.done(Outcome.refused(refusal));
-            }
-        });
+        return store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null))
+                .exceptionallyCompose(failure -> isPrecondition(failure)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isPrecondition(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException refusal
+                && refusal.code() == RegistryException.Code.FAILED_PRECONDITION;
     }
 
     private boolean hasMarks(ServiceName service, List<InstanceKey> keys) {
@@ -198,7 +199,7 @@ public final class DurableCommands {
     }
 
     /** The service may exist by its ephemeral instances alone. */
-    private void declare(DeclareService command, Ack<ServiceSettings> ack) {
+    private CompletableFuture<Outcome<ServiceSettings>> declare(DeclareService command, long requestKey) {
         registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
         boolean exists = registry.exists(command.service());
         if (exists && command.condition() == DeclareService.Condition.NEW) {
@@ -208,7 +209,7 @@ public final class DurableCommands {
         Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
                 store.services().about(command.service(), List.of()).settings.declared());
         rules.putAll(command.rules());
-        submitSettings(
+        return submitSettings(
                 new DeclareService(
                         command.service(),
                         command.metadata(),
@@ -218,98 +219,97 @@ public final class DurableCommands {
                         exists ? DeclareService.Condition.ALWAYS : command.condition(),
                         command.expectedRevision()),
                 command.expectedRevision(),
-                ack);
+                requestKey);
     }
 
     /** Writes a change of settings. If a member knows no traffic policies, writes the result in the released form. */
-    private void submitSettings(
-            DurableCommand<ServiceSettings> command, @Nullable Long expectedRevision, Ack<ServiceSettings> ack) {
+    private CompletableFuture<Outcome<ServiceSettings>> submitSettings(
+            DurableCommand<ServiceSettings> command, @Nullable Long expectedRevision, long requestKey) {
         ServiceName service = command.service();
-        store.submit(command, Ack.keyed(ack.requestKey(), outcome -> {
+        return store.submit(command, requestKey).exceptionallyCompose(failure -> {
             ServiceData copy = store.services().about(service, List.of());
             boolean isTaken = command instanceof DeclareService declare
                     && declare.condition() == DeclareService.Condition.NEW
                     && store.services().has(service);
-            if (!outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)
-                    || isTaken
-                    || !copy.settings.policy().isEmpty()) {
-                ack.done(outcome);
-                return;
+            if (!isPrecondition(failure) || isTaken || !copy.settings.policy().isEmpty()) {
+                return CompletableFuture.failedFuture(failure);
             }
-            refusable(ack, () -> {
-                var unused = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
-                ServiceSettings next = ReleasedForm.settings(copy.settings);
-                store.submit(
-                        new ConfigureService(
-                                service,
-                                next.protectionThreshold(),
-                                next.healthChecked(),
-                                Objects.requireNonNullElse(next.declared(), Map.of()),
-                                next.selector(),
-                                expectedRevision),
-                        ack);
-            });
-        }));
+            var unused = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
+            ServiceSettings next = ReleasedForm.settings(copy.settings);
+            return store.submit(
+                    new ConfigureService(
+                            service,
+                            next.protectionThreshold(),
+                            next.healthChecked(),
+                            Objects.requireNonNullElse(next.declared(), Map.of()),
+                            next.selector(),
+                            expectedRevision),
+                    requestKey);
+        });
     }
 
-    private void remove(RemoveService command, Ack<@Nullable Void> ack) {
+    private CompletableFuture<?> remove(RemoveService command, long requestKey) {
         ServiceName service = command.service();
         if (registry.hasKind(service, true)
                 || registry.hasKind(service, false)
                 || !store.services().has(service)) {
             registry.settings(service).checkRevision(command.expectedRevision());
-            registry.forget(service, ack);
-            return;
+            return forget(service);
         }
-        store.submit(command, removed -> {
-            if (removed.isApplied()) {
-                // It has not ended by itself, so a second removal is an error.
-                registry.forget(service, forgotten -> ack.done(removed));
-            } else {
-                ack.done(removed);
-            }
-        });
+        // It has not ended by itself, so a second removal is an error.
+        return store.submit(command, requestKey)
+                .thenCompose(removed -> forget(service).handle((done, failure) -> removed));
     }
 
-    private void override(SetOverride command, Ack<InstanceOverride> ack) {
+    private CompletableFuture<?> forget(ServiceName service) {
+        return Futures.<@Nullable Void>applied(ack -> registry.forget(service, ack));
+    }
+
+    private CompletableFuture<Outcome<InstanceOverride>> override(SetOverride command, long requestKey) {
         ServiceName service = command.service();
         InstanceKey key = command.key();
         if (store.services().instance(service, key) != null) {
             // It ends with its instance.
-            change(
+            return change(
                     new SetOverride(service, key, command.patch(), SetOverride.Condition.INSTANCE_REGISTERED),
                     List.of(key),
-                    ack);
-        } else if (command.condition() != SetOverride.Condition.INSTANCE_REGISTERED) {
-            change(command, List.of(key), ack);
-        } else {
-            withInstances(service, ack, registered -> {
-                command.checkAmong(registered);
-                change(new SetOverride(service, key, command.patch(), SetOverride.Condition.ALWAYS), List.of(key), ack);
-            });
+                    requestKey);
         }
+        if (command.condition() != SetOverride.Condition.INSTANCE_REGISTERED) {
+            return change(command, List.of(key), requestKey);
+        }
+        return withInstances(service, registered -> {
+            command.checkAmong(registered);
+            return change(
+                    new SetOverride(service, key, command.patch(), SetOverride.Condition.ALWAYS),
+                    List.of(key),
+                    requestKey);
+        });
     }
 
-    private void edit(EditMetadata command, Ack<List<InstanceKey>> ack) {
+    private CompletableFuture<?> edit(EditMetadata command, long requestKey) {
         ServiceName service = command.service();
-        withInstances(service, ack, registered -> {
+        return withInstances(service, registered -> {
             List<InstanceKey> keys = command.among(registered);
             boolean hasEphemeral =
                     keys.stream().anyMatch(key -> store.services().instance(service, key) == null);
             EditMetadata checked =
                     new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral);
-            afterConversion(service, keys, ack, () -> change(checked, keys, ack));
+            return convert(service, keys).thenCompose(done -> change(checked, keys, requestKey));
         });
     }
 
     /** Goes on with the registered instances of a service, on its loop. */
-    private <T> void withInstances(ServiceName service, Ack<T> ack, Consumer<Set<InstanceKey>> next) {
+    private <T> CompletableFuture<T> withInstances(
+            ServiceName service, Function<Set<InstanceKey>, CompletableFuture<T>> next) {
         RegistryShard shard = registry.shardOf(service);
-        shard.loop().run(() -> refusable(ack, () -> next.accept(Set.copyOf(shard.storedKeys(service)))));
+        return CompletableFuture.completedFuture(service)
+                .thenComposeAsync(name -> next.apply(Set.copyOf(shard.storedKeys(name))), shard.loop()::run);
     }
 
     /** Writes a change of the overrides of some instances if their present values and the limits allow it. */
-    private <T> void change(DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> change(
+            DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
         ServiceData copy = store.services().about(command.service(), keys);
         int more = keys.size() - copy.overrides.size();
         long bytes = copy.overrideBytes();
@@ -321,37 +321,33 @@ public final class DurableCommands {
             throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
-        submit(command, keys, ack);
+        return submit(command, keys, requestKey);
     }
 
     /**
      * Writes a change of overrides, which each server merges with what it has. If one of them cannot do that yet, writes the result
      * instead: operators must be able to disable instances during an upgrade.
      */
-    <T extends @Nullable Object> void submit(DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
-        store.submit(command, outcome -> {
-            if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
-                refusable(ack, () -> submitResult(command, keys, ack));
-            } else {
-                ack.done(outcome);
-            }
-        });
+    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(
+            DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
+        return store.submit(command, requestKey)
+                .exceptionallyCompose(failure -> isPrecondition(failure)
+                        ? submitResult(command, keys)
+                        : CompletableFuture.failedFuture(failure));
     }
 
-    private <T extends @Nullable Object> void submitResult(
-            DurableCommand<T> command, List<InstanceKey> keys, Ack<T> ack) {
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> submitResult(
+            DurableCommand<T> command, List<InstanceKey> keys) {
         ServiceName service = command.service();
         ServiceData copy = store.services().about(service, keys);
         T value = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
-        store.submit(
-                new ReplaceOverrides(
-                        service,
-                        Maps.transformValues(copy.overrides, KeptOverride::values),
-                        Sets.difference(Set.copyOf(keys), copy.overrides.keySet())),
-                outcome -> {
-                    RegistryException refusal = outcome.refusal();
-                    ack.done(refusal == null ? Outcome.applied(outcome.revision(), value) : Outcome.refused(refusal));
-                });
+        return store.submit(
+                        new ReplaceOverrides(
+                                service,
+                                Maps.transformValues(copy.overrides, KeptOverride::values),
+                                Sets.difference(Set.copyOf(keys), copy.overrides.keySet())),
+                        0)
+                .thenApply(outcome -> Outcome.applied(outcome.revision(), value));
     }
 
     /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
@@ -359,7 +355,7 @@ public final class DurableCommands {
         if (store.isShared() && command instanceof SetOverride) {
             ack.done(Outcome.applied(0, null));
         } else {
-            store.submit(command, ack);
+            Futures.acknowledge(store.submit(command, 0), ack);
         }
     }
 
@@ -368,7 +364,7 @@ public final class DurableCommands {
         if (store.isShared()) {
             ack.done(Outcome.applied(0, null));
         } else {
-            store.submit(command, ack);
+            Futures.acknowledge(store.submit(command), ack);
         }
     }
 

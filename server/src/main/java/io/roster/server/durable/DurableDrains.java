@@ -100,7 +100,7 @@ public final class DurableDrains {
         if (command.action() == DrainCommand.Action.START) {
             checkRoom(command);
         }
-        return Futures.<@Nullable Void>applied(ack -> store.submit(command, ack))
+        return store.submit(command)
                 .thenRun(() -> {})
                 .exceptionallyCompose(failure -> Futures.cause(failure) instanceof RegistryException refusal
                                 && refusal.code() == RegistryException.Code.FAILED_PRECONDITION

@@ -215,7 +215,7 @@ public final class DurableFiles {
 
         @Override
         public CompletableFuture<?> apply(long index, byte[] command) throws IOException {
-            state.replay(CommandBytes.parse(command), index);
+            state.apply(CommandBytes.parse(command), index);
             return CompletableFuture.completedFuture(null);
         }
 

@@ -3,6 +3,7 @@
 package io.roster.server.durable;
 
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredDrains;
 import io.roster.proto.storage.v1.StoredService;
@@ -14,7 +15,6 @@ import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -70,15 +70,12 @@ final class DurableServices {
     /** The time of the command that is being applied, or 0. */
     private long atMs;
 
-    private Zones zones = new Zones(NetworkMap.EMPTY);
+    /** The zones that held drains select. */
+    private final Zones zones;
 
-    /**
-     * The effect of a command.
-     *
-     * @param value what the command returned
-     */
-    record Applied<T extends @Nullable Object>(
-            ServiceChange change, @Nullable T value) {}
+    DurableServices(Zones zones) {
+        this.zones = zones;
+    }
 
     /**
      * Applies a command.
@@ -86,14 +83,14 @@ final class DurableServices {
      * @param index its position in the log
      * @throws RegistryException if it is refused; nothing was changed
      */
-    synchronized <T extends @Nullable Object> Applied<T> apply(DurableCommand<T> command, long index) {
+    synchronized Effect apply(DurableCommand<?> command, long index) {
         ServiceName name = command.service();
         ServiceData present = services.get(name);
         ServiceData data = present == null ? new ServiceData() : present;
         ServiceDataEditor editor = new ServiceDataEditor(name, data, LIMITS, index);
         count(name, data, -1);
         Map<InstanceKey, Long> before = mayStart(command) ? periodsInTraffic(name) : null;
-        T value;
+        Object value;
         try {
             value = command.applyTo(editor);
         } catch (RuntimeException failure) {
@@ -110,13 +107,12 @@ final class DurableServices {
         if (before != null) {
             updateSlowStarts(name, before, change);
         }
-        return new Applied<>(change, value);
+        return Effect.of(Map.of(name, change), value);
     }
 
-    /** Gives the next command its time, and the zones that held drains select. */
-    synchronized void beforeCommand(long commandAtMs, Zones configured) {
+    /** Gives the next command its time. */
+    synchronized void beforeCommand(long commandAtMs) {
         atMs = commandAtMs;
-        zones = configured;
     }
 
     /** Whether a command may begin or end the slow start of a persistent instance. */
@@ -370,6 +366,24 @@ final class DurableServices {
 
     synchronized long digest() {
         return servicesDigest + StateDigest.ofDrains(held, drainRevision);
+    }
+
+    /** Adds to a service what a record of a backup in the log has of it. */
+    synchronized Effect apply(StoredService stored) {
+        ServiceName name = StoredMapper.name(stored);
+        List<InstanceKey> keys = Streams.concat(
+                        stored.getClaimsList().stream().map(each -> each.getKey()),
+                        stored.getOverridesList().stream().map(each -> each.getKey()),
+                        stored.getDrainsList().stream().map(each -> each.getKey()))
+                .map(StoredMapper::key)
+                .toList();
+        ServiceData before = about(name, keys);
+        restore(stored);
+        ServiceChange change = before.changeTo(about(name, keys));
+        stored.getTrafficList()
+                .forEach(each ->
+                        change.inTrafficSinceMs.put(StoredMapper.key(each.getKey()), each.getInTrafficSinceMs()));
+        return Effect.of(Map.of(name, change), null);
     }
 
     /** Adds to a service what a record has of it. */

@@ -16,6 +16,8 @@ import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.NetworkMap;
+import io.roster.server.core.model.Zones;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.Accounts;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,7 +53,7 @@ final class DurableState {
 
     private static final Logger log = LoggerFactory.getLogger(DurableState.class);
 
-    private final DurableServices services = new DurableServices();
+    private final DurableServices services;
     private final TreeMap<String, Namespace> namespaces = new TreeMap<>();
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
@@ -66,13 +69,15 @@ final class DurableState {
      * @param contents stores the contents of configurations
      */
     DurableState(ContentStore contents) {
-        this(contents, Budget.unlimited());
+        this(contents, Budget.unlimited(), new Zones(NetworkMap.EMPTY));
     }
 
     /**
      * @param configMemory counts the memory of configurations
+     * @param zones those that held drains select
      */
-    DurableState(ContentStore contents, Budget configMemory) {
+    DurableState(ContentStore contents, Budget configMemory, Zones zones) {
+        this.services = new DurableServices(zones);
         this.configs = new ConfigState(contents, configMemory);
     }
 
@@ -98,6 +103,44 @@ final class DurableState {
             othersDigest = others;
         }
         return services.digest() + others + configs.digest();
+    }
+
+    /**
+     * Decodes a command of the log and applies it. This is the only way from the log to the state: on every member, the
+     * submitting one too, at a start, and for a backup.
+     *
+     * @param index its position in the log
+     * @throws IllegalArgumentException if it is malformed
+     */
+    Effect apply(StoredCommand stored, long index) {
+        Long earlier = requests.revision(stored.getRequestKey());
+        if (earlier != null) {
+            // The response to a repeated request also waits until the registry shows the first one.
+            return stored.hasService()
+                    ? Effect.of(Map.of(StoredMapper.name(stored.getService()), new ServiceChange()), null)
+                    : Effect.at(earlier);
+        }
+        StateChange change = CommandMapper.change(stored);
+        services.beforeCommand(stored.getAtMs());
+        try {
+            Effect effect = change.applyTo(this, index);
+            requests.add(stored.getRequestKey(), effect.outcome().revision());
+            return effect;
+        } catch (RegistryException refusal) {
+            return Effect.refused(refusal);
+        }
+    }
+
+    /** Applies a record of the backup that the log was made from. */
+    synchronized Effect apply(Record record) {
+        if (record.hasService()) {
+            return services.apply(record.getService());
+        }
+        restore(record);
+        if (record.hasConfig()) {
+            changedConfigs.add(ConfigMapper.key(record.getConfig().getKey()));
+        }
+        return Effect.at(0);
     }
 
     /** Applies a command about namespaces; see {@link DurableServices#apply}. */
@@ -194,25 +237,6 @@ final class DurableState {
 
     private static RegistryException noNamespace(String id) {
         return RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.NAMESPACE.of(id)));
-    }
-
-    /** Applies an entry of the log. It has no effect if it was refused when it was submitted. */
-    void replay(StoredCommand stored, long index) {
-        if (requests.revision(stored.getRequestKey()) != null) {
-            return;
-        }
-        StateChange change = CommandMapper.stateChange(stored);
-        try {
-            long revision = 0;
-            if (change != null) {
-                revision = change.applyTo(this, index);
-            } else {
-                services.apply(CommandMapper.command(stored), stored.getRevisionBase() + index);
-            }
-            requests.add(stored.getRequestKey(), revision);
-        } catch (RegistryException refused) {
-            log.debug("the durable command {} was refused: {}", index, refused.getMessage());
-        }
     }
 
     /** The namespaces that operators have created, sorted by id. */

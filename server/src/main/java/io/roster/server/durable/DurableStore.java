@@ -27,7 +27,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.AccountStore;
 import io.roster.server.security.Accounts;
-import io.roster.server.storage.TrafficMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * then, this class uses neither threads nor files.
  *
  * <pre>
- *   submit -> CommandLog (disk) -> apply -> DurableState -> Registry -> acknowledgement
+ *   submit -> bytes -> CommandLog (disk) -> decode -> DurableState -> Registry -> the future of submit
  * </pre>
  *
  * <p>Thread: any; {@link #submit} does not block.
@@ -144,7 +143,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.contents = contents;
         // Each state has a budget of its own.
         this.applier = new LogApplier(
-                () -> new DurableState(contents, configMemory.unused()),
+                () -> new DurableState(
+                        contents,
+                        configMemory.unused(),
+                        registry.registry().traffic().zones()),
                 registry,
                 listeners,
                 commands,
@@ -333,50 +335,65 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return state().namespaces();
     }
 
-    /** Writes a command to the disk and applies it. It is refused at once if it is too long or too many wait. */
-    <T extends @Nullable Object> void submit(DurableCommand<T> command, Ack<T> ack) {
+    /**
+     * Writes a command to the log. The future completes when this server has applied it and every reader can see the effect.
+     * It fails with a RegistryException: at once if the command is too long or too many wait. It may complete on an
+     * event loop or on the thread that applies the log, so what follows it must not block.
+     */
+    public CompletableFuture<Outcome<@Nullable Object>> submit(StoredCommand.Builder stored) {
+        long number = lastNumber.incrementAndGet();
+        if (isShared && stored.getRequestKey() == 0) {
+            // A new leader that has started from a snapshot would not recognize an entry that is sent again.
+            stored.setRequestKey(waiting.origin() + number);
+        }
+        try {
+            // A command that cannot be decoded would stop the log, also after a restart.
+            var unused = CommandMapper.change(stored.build());
+        } catch (RuntimeException malformed) {
+            return CompletableFuture.failedFuture(DurableState.asRefusal(malformed));
+        }
+        byte[] command = CommandBytes.entry(stored.setOrigin(waiting.origin()).setNumber(number));
+        int maxBytes = stored.hasService() ? CommandLog.MAX_CHANGE_BYTES : CommandLog.MAX_COMMAND_BYTES;
+        if (command.length > maxBytes) {
+            return CompletableFuture.failedFuture(RegistryException.exhausted(
+                    "command: " + command.length + " bytes (expected: at most " + maxBytes + "; change less at once)"));
+        }
+        return waiting.write(number, command);
+    }
+
+    /** The same for a command about a service; a request key of 0 is none. */
+    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(DurableCommand<T> command, long requestKey) {
         StoredCommand.Builder stored = CommandMapper.stored(command);
         boolean changesSettings = stored.hasConfigure() || stored.hasConfigureCluster() || stored.hasDeclare();
         long revision = configs().revision();
-        long base = changesSettings && Histories.isRestored(revision) ? revision : 0;
-        submit(
-                stored.setRevisionBase(base)
-                        .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
-                        .setRequestKey(ack.requestKey()),
-                CommandLog.MAX_CHANGE_BYTES,
-                new WaitingCommands.Waiting((index, key) -> applier.apply(command, base + index, key, ack), ack));
+        return typed(submit(stored.setRevisionBase(changesSettings && Histories.isRestored(revision) ? revision : 0)
+                .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
+                .setRequestKey(requestKey)));
     }
 
     /** The same for a command about drains. */
-    void submit(DrainCommand command, Ack<@Nullable Void> ack) {
-        submit(
-                StoredCommand.newBuilder()
-                        .setDrain(TrafficMapper.stored(command))
-                        .setAtMs(applier.wallClockMs()),
-                CommandLog.MAX_COMMAND_BYTES,
-                new WaitingCommands.Waiting((index, key) -> applier.apply(command, key, ack), ack));
+    CompletableFuture<Outcome<@Nullable Void>> submit(DrainCommand command) {
+        return typed(submit(CommandMapper.stored(command).setAtMs(applier.wallClockMs())));
     }
 
-    /** Writes a change of data that the registry does not show, and applies it. */
-    private void submit(StoredCommand.Builder stored, StateChange change, Ack<@Nullable Void> ack) {
-        submit(
-                stored,
-                CommandLog.MAX_COMMAND_BYTES,
-                new WaitingCommands.Waiting((index, key) -> applier.apply(change, index, key, ack), ack));
+    @SuppressWarnings("unchecked") // The decoded command returns the same type as the submitted one.
+    private static <T extends @Nullable Object> CompletableFuture<Outcome<T>> typed(
+            CompletableFuture<Outcome<@Nullable Object>> result) {
+        return (CompletableFuture<Outcome<T>>) (CompletableFuture<?>) result;
     }
 
     @Override
-    public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
-        submit(CommandMapper.stored(command).setRequestKey(ack.requestKey()), CommandMapper.change(command), ack);
+    public void execute(NamespaceCommand command, long requestKey, Ack<@Nullable Void> ack) {
+        Futures.acknowledge(typed(submit(CommandMapper.stored(command).setRequestKey(requestKey))), ack);
     }
 
     @Override
     public void execute(AccountCommand command, Ack<@Nullable Void> ack) {
-        submit(CommandMapper.stored(command), CommandMapper.change(command), ack);
+        Futures.acknowledge(typed(submit(CommandMapper.stored(command))), ack);
     }
 
     @Override
-    public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
+    public void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack) {
         HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
         HistoryLimits limits = configs().mayDropDeleted(command) && (!isShared || commands.accepts(KEEPS_DELETED_SINCE))
                 ? aged.keepingDeleted()
@@ -388,13 +405,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             ack.doneSafely(Outcome.refused(refusal));
             return;
         }
-        submit(
-                CommandMapper.stored(command, limits).setRequestKey(ack.requestKey()),
-                CommandMapper.change(command, limits),
-                outcome -> {
-                    reserved.end();
-                    ack.done(outcome);
-                });
+        Futures.acknowledge(
+                typed(submit(CommandMapper.stored(command, limits).setRequestKey(requestKey))
+                        .whenComplete((outcome, failure) -> reserved.end())),
+                ack);
     }
 
     @Override
@@ -415,21 +429,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     @Override
     public void onChange(Runnable task) {
         listeners.addForAccounts(task);
-    }
-
-    private void submit(StoredCommand.Builder stored, int maxBytes, WaitingCommands.Waiting submitted) {
-        long number = lastNumber.incrementAndGet();
-        if (isShared && stored.getRequestKey() == 0) {
-            // A new leader that has started from a snapshot would not recognize an entry that is sent again.
-            stored.setRequestKey(waiting.origin() + number);
-        }
-        byte[] command = CommandBytes.entry(stored.setOrigin(waiting.origin()).setNumber(number));
-        if (command.length > maxBytes) {
-            submitted.refuse(RegistryException.exhausted(
-                    "command: " + command.length + " bytes (expected: at most " + maxBytes + "; change less at once)"));
-        } else {
-            waiting.write(number, command, submitted);
-        }
     }
 
     private CommandLog openLog() throws IOException {

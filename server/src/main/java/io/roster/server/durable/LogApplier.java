@@ -3,20 +3,14 @@
 package io.roster.server.durable;
 
 import io.roster.proto.storage.v1.StoredCommand;
-import io.roster.server.core.command.DrainCommand;
-import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Drain;
-import io.roster.server.core.model.ServiceName;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.storage.TrafficMapper;
 import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,13 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the commands of the log: those of this run, those of other servers, and at the start those of earlier runs. It owns the {@link
+ * Receives the commands of the log: those of this run, those of other servers, and at the start those of earlier runs. It applies all of
+ * them in the same way, shows the effect, and then completes the waiting request, if there is one. It owns the {@link
  * DurableState}. Its monitor keeps commands back while two states are exchanged.
  */
 final class LogApplier implements CommandLog.Applier {
 
     /** Looking for unused contents reads the times of all files, and under load there is a snapshot every few seconds. */
     private static final long REMOVAL_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final Outcome<@Nullable Object> NOT_VISIBLE =
+            Outcome.refused(RegistryException.unavailable(WaitingCommands.NOT_VISIBLE));
 
     private final Supplier<DurableState> newState;
     private final RegistryUpdater registry;
@@ -122,59 +120,54 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     @Override
-    public synchronized CompletableFuture<?> apply(long index, byte[] command) throws IOException {
+    public CompletableFuture<?> apply(long index, byte[] command) throws IOException {
+        StoredCommand stored = CommandBytes.parse(command);
+        CompletableFuture<Outcome<@Nullable Object>> visible;
         try {
-            StoredCommand stored = CommandBytes.parse(command);
-            return journal.apply(index, stored, () -> apply(index, stored));
+            visible = applyAndShow(index, stored);
         } catch (UncheckedIOException unwritten) {
             // The command is in the log and takes effect when the log is opened again.
+            RegistryException uncertain = RegistryException.unavailable(
+                            ErrorText.WRITE_UNCERTAIN.of(unwritten.getMessage()))
+                    .retryAfter(WaitingCommands.RETRY_MS);
+            var unused = waiting.answer(stored, CompletableFuture.completedFuture(Outcome.refused(uncertain)));
             throw new IOException(unwritten.getMessage(), unwritten.getCause());
         }
+        return waiting.answer(stored, visible);
     }
 
-    private CompletableFuture<?> apply(long index, StoredCommand stored) {
-        WaitingCommands.Waiting submitted =
-                stored.getOrigin() == waiting.origin() ? waiting.take(stored.getNumber()) : null;
-        DurableState target = restored;
-        (target == null ? state : target)
-                .services()
-                .beforeCommand(stored.getAtMs(), registry.registry().traffic().zones());
-        if (target == null && submitted != null) {
-            try {
-                return submitted.effect().apply(index, stored.getRequestKey());
-            } catch (UncheckedIOException unwritten) {
-                // The command no longer waits, so the failure of the log would not reach its client.
-                submitted.refuse(RegistryException.unavailable(ErrorText.WRITE_UNCERTAIN.of(unwritten.getMessage()))
-                        .retryAfter(WaitingCommands.RETRY_MS));
-                throw unwritten;
-            }
+    /** Completes with the outcome when every reader can see the effect. Never fails. */
+    private synchronized CompletableFuture<Outcome<@Nullable Object>> applyAndShow(long index, StoredCommand stored) {
+        DurableState opening = restored;
+        DurableState target = opening == null ? state : opening;
+        List<Drain> held = target.services().held();
+        Effect effect = journal.apply(index, stored, () -> target.apply(stored, index));
+        if (!effect.outcome().isApplied()) {
+            return CompletableFuture.completedFuture(effect.outcome());
         }
-        if (target != null) {
-            target.replay(stored, index);
-        } else if (stored.getRestore().hasService() || stored.getRestore().hasHeldDrains()) {
-            // The log was made from a backup. The registry gets the difference, as after a restart.
-            DurableState next = newState.get();
-            state.records().forEachRemaining(next::restore);
-            next.restore(stored.getRestore());
-            journal.onReplaced(next, index);
-            show(next);
-        } else if (stored.hasDrain()) {
-            return apply(TrafficMapper.command(stored.getDrain()), stored.getRequestKey(), Ack.ignored());
-        } else if (CommandMapper.stateChange(stored) != null) {
-            state.replay(stored, index);
-            listeners.show(state);
-        } else {
-            // The client has already received an answer: the outcome is unknown.
-            return apply(
-                    CommandMapper.command(stored),
-                    stored.getRevisionBase() + index,
-                    stored.getRequestKey(),
-                    Ack.ignored());
+        if (opening != null) {
+            // The whole state becomes visible when the log is open.
+            return CompletableFuture.completedFuture(NOT_VISIBLE);
         }
-        if (submitted != null) {
-            submitted.refuse(RegistryException.unavailable("the log was opened again; the change has taken effect"));
+        listeners.show(target);
+        CompletableFuture<Long> shown =
+                registry.update(effect.services(), effect.outcome().revision());
+        if (stored.hasDrain() || stored.getRestore().hasHeldDrains()) {
+            shown = showDrains(held, shown);
         }
-        return CompletableFuture.completedFuture(null);
+        return shown.handle((revision, failure) ->
+                failure == null ? Outcome.applied(revision, effect.outcome().value()) : NOT_VISIBLE);
+    }
+
+    /** Completes like {@code services}, when the registry also shows the held drains and all earlier drains. */
+    private CompletableFuture<Long> showDrains(List<Drain> heldBefore, CompletableFuture<Long> services) {
+        long revision = state.services().drainRevision();
+        CompletableFuture<?> all = CompletableFuture.allOf(
+                drainRevision,
+                services,
+                registry.hold(heldBefore, state.services().held()));
+        drainRevision = all.handle((done, failure) -> revision);
+        return drainRevision.thenCompose(known -> all).thenCompose(done -> services);
     }
 
     @Override
@@ -238,78 +231,25 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     @Override
-    public synchronized void load(Path file, long index) throws IOException {
+    public void load(Path file, long index) throws IOException {
+        if (replaceBy(file, index)) {
+            waiting.refuseAll("the change may have taken effect");
+        }
+    }
+
+    /** Returns whether the visible state was replaced. */
+    private synchronized boolean replaceBy(Path file, long index) throws IOException {
         DurableState target = restored;
         if (target != null) {
             target.load(file);
             journal.onSnapshotRead(index);
-            return;
+            return false;
         }
         // This server has missed so many commands that another one has sent a snapshot instead.
         DurableState next = newState.get();
         next.load(file);
         journal.onReplaced(next, index);
         show(next);
-        waiting.refuseAll("the change may have taken effect");
-    }
-
-    /** Applies a change of data that the registry does not show. */
-    CompletableFuture<?> apply(StateChange change, long index, long requestKey, Ack<@Nullable Void> ack) {
-        try {
-            Long earlier = state.requests().revision(requestKey);
-            long revision = earlier == null ? change.applyTo(state, index) : earlier;
-            state.requests().add(requestKey, revision);
-            listeners.show(state);
-            ack.doneSafely(Outcome.applied(revision, null));
-        } catch (RegistryException refusal) {
-            ack.doneSafely(Outcome.refused(refusal));
-        }
-        return CompletableFuture.completedFuture(null);
-    }
-
-    /** Applies a command about a service; completes when every reader can see it. */
-    <T extends @Nullable Object> CompletableFuture<?> apply(
-            DurableCommand<T> command, long index, long requestKey, Ack<T> ack) {
-        DurableServices.Applied<T> applied;
-        try {
-            applied = state.requests().revision(requestKey) == null
-                    ? state.services().apply(command, index)
-                    : new DurableServices.Applied<>(new ServiceChange(), null);
-            state.requests().add(requestKey, 0);
-        } catch (RegistryException refusal) {
-            ack.doneSafely(Outcome.refused(refusal));
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<@Nullable Void> visible = new CompletableFuture<>();
-        registry.update(command.service(), applied.change(), outcome -> {
-            RegistryException refusal = outcome.refusal();
-            ack.doneSafely(
-                    refusal == null ? Outcome.applied(outcome.revision(), applied.value()) : Outcome.refused(refusal));
-            visible.complete(null);
-        });
-        return visible;
-    }
-
-    /** The same for a command about drains. */
-    CompletableFuture<?> apply(DrainCommand command, long requestKey, Ack<@Nullable Void> ack) {
-        DurableServices services = state.services();
-        List<Drain> held = services.held();
-        Map<ServiceName, ServiceChange> changes;
-        try {
-            changes = state.requests().revision(requestKey) == null ? services.apply(command) : Map.of();
-            state.requests().add(requestKey, 0);
-        } catch (RegistryException refusal) {
-            ack.doneSafely(Outcome.refused(refusal));
-            return CompletableFuture.completedFuture(null);
-        }
-        long revision = services.drainRevision();
-        CompletableFuture<?> visible =
-                CompletableFuture.allOf(drainRevision, registry.update(changes), registry.hold(held, services.held()));
-        drainRevision = visible.handle((done, failure) -> revision);
-        return drainRevision.thenRun(() -> ack.doneSafely(
-                visible.isCompletedExceptionally()
-                        ? Outcome.refused(
-                                RegistryException.unavailable("the change was written, but is not visible here yet"))
-                        : Outcome.applied(0, null)));
+        return true;
     }
 }

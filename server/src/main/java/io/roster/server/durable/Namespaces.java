@@ -22,7 +22,7 @@ public interface Namespaces {
         }
 
         @Override
-        public void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
+        public void execute(NamespaceCommand command, long requestKey, Ack<@Nullable Void> ack) {
             ack.done(Outcome.refused(RegistryException.precondition(ErrorText.NO_DURABLE_NAMESPACES.of())));
         }
     };
@@ -30,6 +30,15 @@ public interface Namespaces {
     /** All namespaces, sorted by id. */
     List<Namespace> all();
 
-    /** Applies a command; its outcome comes when the change is on disk and visible. */
-    void execute(NamespaceCommand command, Ack<@Nullable Void> ack);
+    /**
+     * Applies a command; its outcome comes when the change is on disk and visible.
+     *
+     * @param requestKey identifies the request, so that it takes effect once; 0 if there is none
+     */
+    void execute(NamespaceCommand command, long requestKey, Ack<@Nullable Void> ack);
+
+    /** The same for a request without a key. */
+    default void execute(NamespaceCommand command, Ack<@Nullable Void> ack) {
+        execute(command, 0, ack);
+    }
 }

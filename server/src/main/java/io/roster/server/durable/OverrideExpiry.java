@@ -10,6 +10,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ final class OverrideExpiry {
             RemoveOverride end = new RemoveOverride(service, key, override.revision());
             long limitMs = override.isLasting() ? LASTING_MS : expiryMs;
             if (isGone(service, key) && isDue.test(end, limitMs)) {
-                commands.submit(end, List.of(key), logged("override", service, key, limitMs));
+                Futures.acknowledge(commands.submit(end, List.of(key), 0), logged("override", service, key, limitMs));
             }
         });
         data.drains.forEach((key, drains) -> {
@@ -85,7 +86,7 @@ final class OverrideExpiry {
                 DrainCommand end =
                         DrainCommand.about(DrainCommand.Action.EXPIRE, service, List.of(key), drains.revision());
                 if (isDue.test(end, expiryMs)) {
-                    store.submit(end, logged("drain", service, key, expiryMs));
+                    Futures.acknowledge(store.submit(end), logged("drain", service, key, expiryMs));
                 }
             }
         });

@@ -15,6 +15,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,13 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
         registry.applyDurable(service, visible(service, change), ack);
     }
 
-    /** Makes changes of several services visible. */
-    CompletableFuture<?> update(Map<ServiceName, ServiceChange> changes) {
-        return CompletableFuture.allOf(changes.entrySet().stream()
+    /** Makes changes of services visible. Completes with the highest of their revisions and {@code least}. */
+    CompletableFuture<Long> update(Map<ServiceName, ServiceChange> changes, long least) {
+        List<CompletableFuture<Outcome<@Nullable Void>>> updates = changes.entrySet().stream()
                 .map(each -> Futures.<@Nullable Void>applied(ack -> update(each.getKey(), each.getValue(), ack)))
-                .toArray(CompletableFuture<?>[]::new));
+                .toList();
+        return Futures.all(updates)
+                .thenApply(all -> all.stream().mapToLong(Outcome::revision).reduce(least, Math::max));
     }
 
     /** Makes a change of the held drains visible. */

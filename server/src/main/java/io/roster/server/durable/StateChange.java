@@ -4,7 +4,7 @@ package io.roster.server.durable;
 
 import io.roster.server.outcome.RegistryException;
 
-/** A change of durable data that the registry does not show, for example of a namespace or an account. */
+/** A decoded command of the log. */
 @FunctionalInterface
 interface StateChange {
 
@@ -12,8 +12,7 @@ interface StateChange {
      * Changes the state.
      *
      * @param index the position of the command in the log
-     * @return the revision of the change
      * @throws RegistryException if it is refused; nothing was changed
      */
-    long applyTo(DurableState state, long index);
+    Effect applyTo(DurableState state, long index);
 }

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
+import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -18,7 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +27,8 @@ final class WaitingCommands {
 
     /** How long clients should wait before they send a refused command again. */
     static final long RETRY_MS = 1_000;
+
+    static final String NOT_VISIBLE = "the change was written, but is not visible here yet";
 
     private static final Logger log = LoggerFactory.getLogger(WaitingCommands.class);
 
@@ -44,7 +45,7 @@ final class WaitingCommands {
 
     private final long origin = ThreadLocalRandom.current().nextLong();
     private final ReopeningLog commands;
-    private final ConcurrentMap<Long, Waiting> all = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, CompletableFuture<Outcome<@Nullable Object>>> all = new ConcurrentHashMap<>();
 
     /** Commands without an answer of the log, and their size. */
     private final AtomicInteger pending = new AtomicInteger();
@@ -52,18 +53,6 @@ final class WaitingCommands {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private volatile String problem = "";
-
-    /**
-     * A command without an answer.
-     *
-     * @param effect gets its index and the key of its request; completes when the change is visible
-     */
-    record Waiting(BiFunction<Long, Long, CompletableFuture<?>> effect, Ack<?> ack) {
-
-        void refuse(RegistryException refusal) {
-            ack.doneSafely(Outcome.refused(refusal));
-        }
-    }
 
     WaitingCommands(ReopeningLog commands) {
         this.commands = commands;
@@ -89,15 +78,16 @@ final class WaitingCommands {
      * server does not know them.
      *
      * @param number identifies the command in this run
+     * @return see {@link DurableStore#submit(StoredCommand.Builder)}
      */
-    void write(long number, byte[] command, Waiting submitted) {
+    CompletableFuture<Outcome<@Nullable Object>> write(long number, byte[] command) {
         if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
-            submitted.refuse(
+            return CompletableFuture.failedFuture(
                     RegistryException.exhausted("too many changes wait for the disk; try again in " + RETRY_MS + " ms")
                             .retryAfter(RETRY_MS));
-            return;
         }
-        all.put(number, submitted);
+        CompletableFuture<Outcome<@Nullable Object>> request = new CompletableFuture<>();
+        all.put(number, request);
         pending.incrementAndGet();
         pendingBytes.addAndGet(command.length);
         CompletableFuture<?> unused = commands.append(command)
@@ -123,17 +113,15 @@ final class WaitingCommands {
                         // Another server has written it. This one receives it soon, unless the connection breaks.
                         // Without an executor of its own, each of these tasks might get a new thread.
                         CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
-                                .execute(() -> refuse(
-                                        number,
-                                        RegistryException.Code.UNAVAILABLE,
-                                        "the change was written, but is not visible here yet"));
+                                .execute(() -> refuse(number, RegistryException.unavailable(NOT_VISIBLE)));
                     }
                 });
+        return request;
     }
 
     private void onFailure(long number, Throwable failure) {
         if (failure instanceof CommandLog.NotUpdatedException) {
-            refuse(number, RegistryException.Code.FAILED_PRECONDITION, String.valueOf(failure.getMessage()));
+            refuse(number, RegistryException.precondition(String.valueOf(failure.getMessage())));
             return;
         }
         String reason =
@@ -143,32 +131,43 @@ final class WaitingCommands {
         }
         problem = reason;
         failures.incrementAndGet();
-        Waiting failed = all.remove(number);
-        if (failed != null) {
-            boolean isUnknown = failure instanceof CommandLog.UnknownOutcomeException;
-            Template message = isUnknown ? ErrorText.WRITE_UNCERTAIN : ErrorText.WRITE_FAILED;
-            failed.refuse(RegistryException.unavailable(message.of(ErrorText.find(reason)))
-                    .retryAfter(RETRY_MS));
-        }
+        Template message = failure instanceof CommandLog.UnknownOutcomeException
+                ? ErrorText.WRITE_UNCERTAIN
+                : ErrorText.WRITE_FAILED;
+        refuse(
+                number,
+                RegistryException.unavailable(message.of(ErrorText.find(reason)))
+                        .retryAfter(RETRY_MS));
     }
 
-    /** Removes and returns a command that the log applies now, for the caller to answer; null if it has its answer. */
-    @Nullable
-    Waiting take(long number) {
-        return all.remove(number);
+    /**
+     * The log has applied a command. If a request of this run waits for it, only the outcome can end that from now on.
+     *
+     * @return completes when the request has its outcome
+     */
+    CompletableFuture<?> answer(StoredCommand applied, CompletableFuture<Outcome<@Nullable Object>> outcome) {
+        CompletableFuture<Outcome<@Nullable Object>> request =
+                applied.getOrigin() == origin ? all.remove(applied.getNumber()) : null;
+        if (request == null) {
+            return outcome;
+        }
+        return outcome.thenAccept(result -> {
+            RegistryException refusal = result.refusal();
+            var unused = refusal == null ? request.complete(result) : request.completeExceptionally(refusal);
+        });
     }
 
     /** Refuses all commands with UNAVAILABLE. */
     void refuseAll(String reason) {
         for (Long number : Set.copyOf(all.keySet())) {
-            refuse(number, RegistryException.Code.UNAVAILABLE, reason);
+            refuse(number, RegistryException.unavailable(reason));
         }
     }
 
-    private void refuse(long number, RegistryException.Code code, String reason) {
-        Waiting left = all.remove(number);
-        if (left != null) {
-            left.refuse(RegistryException.of(code, reason));
+    private void refuse(long number, RegistryException refusal) {
+        CompletableFuture<?> request = all.remove(number);
+        if (request != null) {
+            request.completeExceptionally(refusal);
         }
     }
 }

@@ -34,20 +34,9 @@ public interface Ack<T extends @Nullable Object> {
 
     /** The same acknowledgement at a level. */
     static <T extends @Nullable Object> Ack<T> at(Level level, Ack<T> ack) {
-        return level == ack.level() ? ack : with(level, 0, ack);
-    }
-
-    /** Identifies a request for durable data, so that it takes effect once although its client repeats it; 0 if there is none. */
-    default long requestKey() {
-        return 0;
-    }
-
-    /** The same acknowledgement for the request with this key. */
-    static <T extends @Nullable Object> Ack<T> keyed(long requestKey, Ack<T> ack) {
-        return with(Level.DEFAULT, requestKey, ack);
-    }
-
-    private static <T extends @Nullable Object> Ack<T> with(Level level, long requestKey, Ack<T> ack) {
+        if (level == ack.level()) {
+            return ack;
+        }
         return new Ack<>() {
             @Override
             public Level level() {
@@ -57,11 +46,6 @@ public interface Ack<T extends @Nullable Object> {
             @Override
             public void done(Outcome<T> outcome) {
                 ack.done(outcome);
-            }
-
-            @Override
-            public long requestKey() {
-                return requestKey;
             }
         };
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Results that come later, and their failures. Stateless; thread: any. */
 public final class Futures {
@@ -23,6 +24,20 @@ public final class Futures {
             var unused = refusal == null ? applied.complete(outcome) : applied.completeExceptionally(refusal);
         });
         return applied;
+    }
+
+    /** The reverse of {@link #applied}: passes the result of a command, or its refusal, to an acknowledgement. */
+    public static <T extends @Nullable Object> void acknowledge(CompletableFuture<Outcome<T>> command, Ack<T> ack) {
+        var unused = command.whenComplete((outcome, failure) -> {
+            if (failure == null) {
+                ack.doneSafely(outcome);
+            } else if (cause(failure) instanceof RegistryException refusal) {
+                ack.doneSafely(Outcome.refused(refusal));
+            } else {
+                LoggerFactory.getLogger(Futures.class).error("a command has failed", failure);
+                ack.doneSafely(Outcome.refused(RegistryException.serverFailed()));
+            }
+        });
     }
 
     /** The results in the same order, when all are there. Fails if one of them does. */

@@ -59,12 +59,20 @@ public final class AuthorizedRegistry {
         }
     }
 
+    /** Executes a command without a request key, if its caller may. */
+    public <T extends @Nullable Object> void executeIfAuthorized(
+            Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+        executeIfAuthorized(caller, command, 0, ack);
+    }
+
     /**
      * Executes a command if its caller may; else it is refused (PERMISSION_DENIED or UNAUTHENTICATED) at once on the
      * caller's thread.
+     *
+     * @param requestKey see {@link CommandExecutor}; the commands of operators have none
      */
     public <T extends @Nullable Object> void executeIfAuthorized(
-            Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+            Caller caller, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         Role role = CommandPermissions.of(command.getClass());
         if (access.isOn()) {
             try {
@@ -75,7 +83,8 @@ public final class AuthorizedRegistry {
             }
         }
         if (role != Role.OPERATE) {
-            executor.execute(command, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
+            executor.execute(
+                    command, requestKey, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
             return;
         }
         Ack<T> audited = audited(caller, command, ack);
@@ -126,7 +135,7 @@ public final class AuthorizedRegistry {
 
     /** Applications register too often for a log line each. */
     private <T extends @Nullable Object> Ack<T> recorded(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
-        return Ack.keyed(ack.requestKey(), outcome -> {
+        return outcome -> {
             access.audit()
                     .record(
                             AuditKind.CHANGE,
@@ -136,7 +145,7 @@ public final class AuthorizedRegistry {
                             AuditDetails.of(command),
                             outcome.text());
             ack.done(outcome);
-        });
+        };
     }
 
     private static String nameOf(RegistryCommand<?> command) {

@@ -13,7 +13,6 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.NetworkMap;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.Zones;
-import io.roster.server.outcome.Ack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ class ChangeJournalTest {
         void apply(StoredCommand... commands) {
             for (StoredCommand command : commands) {
                 journal.apply(++index, command, () -> {
-                    state.replay(command, index);
+                    state.apply(command, index);
                     return index;
                 });
             }
@@ -104,7 +103,7 @@ class ChangeJournalTest {
     void aCopyFromTheSourceIsNoChangeAfterACrash() {
         Run first = new Run("a", REGISTER);
         first.journal.save();
-        long key = first.journal.asCopy(Ack.ignored()).requestKey();
+        long key = first.journal.newCopyKey();
 
         assertThat(new Run(
                                 "a",

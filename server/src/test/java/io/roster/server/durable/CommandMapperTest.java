@@ -47,7 +47,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -91,7 +90,6 @@ class CommandMapperTest {
             StoredCommand stored =
                     CommandBytes.parse(CommandMapper.stored(command).build().toByteArray());
             assertThat(CommandMapper.command(stored)).isEqualTo(command);
-            assertThat(CommandMapper.stateChange(stored)).isNull();
         }
     }
 
@@ -102,10 +100,10 @@ class CommandMapperTest {
     }
 
     private static void apply(StoredCommand.Builder command, DurableState to) throws IOException {
-        StateChange change =
-                CommandMapper.stateChange(CommandBytes.parse(command.build().toByteArray()));
-        assertThat(change).isNotNull();
-        Objects.requireNonNull(change).applyTo(to, 7);
+        assertThat(to.apply(CommandBytes.parse(command.build().toByteArray()), 7)
+                        .outcome()
+                        .refusal())
+                .isNull();
     }
 
     @Test

@@ -137,7 +137,7 @@ class DurableFuzzTest {
 
     private static boolean replay(DurableState state, byte[] command, long index) {
         try {
-            state.replay(CommandBytes.parse(command), index);
+            state.apply(CommandBytes.parse(command), index);
             return true;
         } catch (IOException | IllegalArgumentException refusal) {
             assertThat(refusal.getMessage()).isNotBlank();

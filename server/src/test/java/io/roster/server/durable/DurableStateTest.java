@@ -137,11 +137,11 @@ class DurableStateTest {
                 }
                 StoredCommand stored =
                         CommandBytes.parse(CommandMapper.stored(command).build().toByteArray());
-                replayed.replay(stored, index);
+                replayed.apply(stored, index);
                 if (index == snapshotAt) {
                     live.records().forEachRemaining(fromSnapshot::restore);
                 } else if (index > snapshotAt) {
-                    fromSnapshot.replay(stored, index);
+                    fromSnapshot.apply(stored, index);
                 }
             }
             assertThat(content(replayed)).isEqualTo(content(live));
@@ -160,7 +160,7 @@ class DurableStateTest {
     }
 
     private static void apply(DurableState state, StoredCommand.Builder command, long index) throws IOException {
-        state.replay(CommandBytes.parse(CommandBytes.entry(command)), index);
+        state.apply(CommandBytes.parse(CommandBytes.entry(command)), index);
     }
 
     @Test
@@ -261,14 +261,14 @@ class DurableStateTest {
                 new DeregisterPersistentInstances(service, List.of(instance.key()), InstanceMatch.KEY));
         DurableState state = new DurableState(CONTENTS);
 
-        state.replay(registration.setRequestKey(1).build(), 1);
-        state.replay(removal.setRequestKey(2).build(), 2);
-        state.replay(registration.build(), 3);
+        state.apply(registration.setRequestKey(1).build(), 1);
+        state.apply(removal.setRequestKey(2).build(), 2);
+        state.apply(registration.build(), 3);
         assertThat(state.services().instanceCount()).isZero();
 
         LongStream.range(0, AppliedRequests.MAX_KEYS)
                 .forEach(i -> state.requests().add(10 + i, 0));
-        state.replay(registration.build(), 4);
+        state.apply(registration.build(), 4);
         assertThat(state.services().instanceCount())
                 .as("after the key was dropped")
                 .isOne();
@@ -293,21 +293,40 @@ class DurableStateTest {
     }
 
     @Test
+    void aLogThatIsReadWithoutAServerHasTheRunningSlowStarts() throws IOException {
+        ServiceName service = new ServiceName("public", "DEFAULT_GROUP", "orders");
+        Instance instance = Instance.of("10.0.0.1", 1)
+                .withMetadata(Map.of("roster.slow-start", "1s"))
+                .asPersistent();
+        DurableState state = new DurableState(CONTENTS);
+
+        apply(
+                state,
+                CommandMapper.stored(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY))
+                        .setAtMs(5_000),
+                1);
+
+        assertThat(state.records().next().getService().getTrafficList())
+                .extracting(each -> each.getInTrafficSinceMs())
+                .containsExactly(5_000L);
+    }
+
+    @Test
     void aSnapshotHasTheRunningSlowStarts() {
         ServiceName service = new ServiceName("public", "DEFAULT_GROUP", "orders");
-        DurableServices services = new DurableServices();
+        DurableServices services = new DurableServices(new Zones(NetworkMap.EMPTY));
         for (int port = 1; port <= 2; port++) {
             Instance instance = Instance.of("10.0.0.1", port)
                     .withMetadata(Map.of("roster.slow-start", "1s"))
                     .asPersistent();
-            services.beforeCommand(port * 5_000L, new Zones(NetworkMap.EMPTY));
+            services.beforeCommand(port * 5_000L);
             services.apply(new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.KEY), port);
         }
 
-        DurableServices loaded = new DurableServices();
+        DurableServices loaded = new DurableServices(new Zones(NetworkMap.EMPTY));
         services.records().forEach(part -> part.forEach(record -> loaded.restore(record.getService())));
 
-        assertThat(loaded.changeSince(new DurableServices(), service).inTrafficSinceMs)
+        assertThat(loaded.changeSince(new DurableServices(new Zones(NetworkMap.EMPTY)), service).inTrafficSinceMs)
                 .isEqualTo(Map.of(Instance.of("10.0.0.1", 2).key(), 10_000L));
     }
 }

@@ -5,7 +5,10 @@ package io.roster.server.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.client.PrincipalQuota;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
@@ -17,6 +20,7 @@ import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
@@ -26,6 +30,9 @@ import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
 import io.roster.server.security.UserRole;
 import io.roster.server.storage.VersionTable;
@@ -84,15 +91,69 @@ class DurableStoreTest {
 
     @Test
     void aChangeBecomesVisibleAlsoAfterALongPause() throws Exception {
-        store.submit(
+        var unused = store.submit(
                 new RegisterPersistentInstances(
                         SERVICE, List.of(InstanceText.at(ADDRESS).asPersistent()), InstanceMatch.KEY),
-                Ack.ignored());
+                0);
         log.applyNext();
         node.clients().removeIdleAddresses(node.loops().nowMs() + 60_000);
         node.settle();
 
         assertThat(node.instances("db")).hasSize(1);
+    }
+
+    @Test
+    void theSubmittingServerAppliesWhatTheLogHas() throws Exception {
+        // UTF-8 has no form for half of a surrogate pair.
+        store.execute(
+                new NamespaceCommand.Put(new Namespace("dev", "Dev\ud83d", ""), DeclareService.Condition.ALWAYS),
+                Ack.ignored());
+
+        DurableState restarted = new DurableState(DurableStore.contentsIn(folder));
+        restarted.apply(CommandBytes.parse(log.applyNext()), 1);
+
+        assertThat(store.all()).hasSize(1).isEqualTo(restarted.namespaces());
+    }
+
+    @Test
+    void aCommandThatCannotBeDecodedIsNotWritten() throws Exception {
+        CompletableFuture<Outcome<@Nullable Void>> nested = new CompletableFuture<>();
+
+        store.execute(
+                new ConfigCommand.Batch(List.of(new ConfigCommand.SetQuota(new ConfigQuota("dev", "", 1, 0)))),
+                nested::complete);
+        store.execute(new NamespaceCommand.Remove("dev"), Ack.ignored());
+
+        assertThat(CommandBytes.parse(log.applyNext()).hasRemoveNamespace()).isTrue();
+        assertThat(nested.join().isRefusedWith(RegistryException.Code.INTERNAL)).isTrue();
+    }
+
+    @Test
+    void aMemberShowsTheRecordsOfARestoredLogAsTheyArrive() throws Exception {
+        DurableState saved = new DurableState(DurableStore.contentsIn(folder));
+        saved.services()
+                .apply(
+                        new RegisterPersistentInstances(
+                                SERVICE,
+                                List.of(
+                                        InstanceText.at(ADDRESS).asPersistent(),
+                                        InstanceText.at("127.0.0.1:81").asPersistent()),
+                                InstanceMatch.KEY),
+                        1);
+        saved.services().apply(override(new InstanceOverride(null, 7.0, null)), 2);
+        saved.services().apply(drain("a", false, null));
+
+        for (var records = saved.records(); records.hasNext(); ) {
+            log.apply(CommandBytes.entry(StoredCommand.newBuilder().setRestore(records.next())));
+        }
+        node.settle();
+
+        assertThat(store.state().digest()).isEqualTo(saved.digest());
+        assertThat(commands.drains().revision()).isCompletedWithValue(1L);
+        assertThat(overrides()).containsExactly(new InstanceOverride(null, 7.0, null));
+        assertThat(node.registry().snapshot(SERVICE).all().instances())
+                .extracting(Instance::key)
+                .containsExactly(InstanceText.key("127.0.0.1:81"));
     }
 
     @Test
@@ -230,7 +291,7 @@ class DurableStoreTest {
         node.loops().setWallClock(TimeUnit.DAYS.toMillis(days));
         node.advance(30_000);
         // The log keeps the order, so an end of the override would come first.
-        store.submit(drain("a", true, null), Ack.ignored());
+        Futures.acknowledge(store.submit(drain("a", true, null)), Ack.ignored());
         log.applyNext();
         assertThat(store.services().overrides(SERVICE).overrides).hasSize(1);
 
@@ -242,9 +303,9 @@ class DurableStoreTest {
     @Test
     void aDrainExpiresUnlessItIsHeldOrStartedAgain() throws Exception {
         commands.expireOverrides(60_000, () -> true);
-        store.submit(drain("a", false, null), Ack.ignored());
+        Futures.acknowledge(store.submit(drain("a", false, null)), Ack.ignored());
         log.applyNext();
-        store.submit(drain("b", true, null), Ack.ignored());
+        Futures.acknowledge(store.submit(drain("b", true, null)), Ack.ignored());
         node.advance(60_000);
         log.applyNext();
         log.applyNext();

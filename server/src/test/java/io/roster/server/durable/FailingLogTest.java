@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.NewerVersionException;
 import java.io.IOException;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -72,15 +70,8 @@ class FailingLogTest {
     }
 
     private static RegistryException refusal(WaitingCommands commands) {
-        CompletableFuture<RegistryException> refused = new CompletableFuture<>();
-        commands.write(
-                1,
-                new byte[0],
-                new WaitingCommands.Waiting(
-                        (index, key) -> {
-                            throw new AssertionError("it was not written");
-                        },
-                        outcome -> refused.complete(Objects.requireNonNull(outcome.refusal()))));
-        return refused.join();
+        return (RegistryException) commands.write(1, new byte[0])
+                .handle((outcome, failure) -> failure)
+                .join();
     }
 }

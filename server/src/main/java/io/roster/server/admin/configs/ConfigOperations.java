@@ -239,12 +239,23 @@ public final class ConfigOperations {
 
     /** Changes one configuration. The change is recorded in the audit log. */
     public void execute(Caller caller, ConfigKey key, String action, ConfigCommand command, Ack<@Nullable Void> ack) {
+        execute(caller, key, action, command, 0, ack);
+    }
+
+    /** The same for a request with a key; see {@link ConfigStore}. */
+    public void execute(
+            Caller caller,
+            ConfigKey key,
+            String action,
+            ConfigCommand command,
+            long requestKey,
+            Ack<@Nullable Void> ack) {
         authorize(caller, Role.WRITE, key, action);
         ConfigCommand plain = ReleasedRollouts.plain(key, withAttributes(command));
-        executeAudited(caller, action, key.toString(), plain, Ack.keyed(ack.requestKey(), outcome -> {
+        executeAudited(caller, action, key.toString(), plain, requestKey, outcome -> {
             changes.add(outcome.refusal() == null ? 1 : 0);
             ack.done(outcome);
-        }));
+        });
     }
 
     /** A change that the server makes itself. Fails with its refusal. */
@@ -294,13 +305,19 @@ public final class ConfigOperations {
     public CompletableFuture<?> setQuota(Caller caller, String action, ConfigQuota quota) {
         access.authorizeAll(caller, Role.OPERATE, action);
         ConfigCommand command = new ConfigCommand.SetQuota(ConfigRules.quota(quota));
-        return Futures.<@Nullable Void>applied(ack -> executeAudited(caller, action, quota.toString(), command, ack));
+        return Futures.<@Nullable Void>applied(
+                ack -> executeAudited(caller, action, quota.toString(), command, 0, ack));
     }
 
     private void executeAudited(
-            Caller caller, String action, String subject, ConfigCommand command, Ack<@Nullable Void> ack) {
+            Caller caller,
+            String action,
+            String subject,
+            ConfigCommand command,
+            long requestKey,
+            Ack<@Nullable Void> ack) {
         NewNames.check(all(), command);
-        secretChecks.executeIfAccepted(caller, command, store, Ack.keyed(ack.requestKey(), outcome -> {
+        secretChecks.executeIfAccepted(caller, command, store, requestKey, outcome -> {
             List<String> details = new ArrayList<>(AuditDetails.of(command));
             details.removeIf(detail -> detail.endsWith(' ' + subject));
             if (outcome.revision() > 0) {
@@ -308,7 +325,7 @@ public final class ConfigOperations {
             }
             access.audit().operated(caller, action, subject, details, outcome.text());
             ack.done(outcome);
-        }));
+        });
     }
 
     /**
@@ -324,7 +341,7 @@ public final class ConfigOperations {
                 .count();
         String subject = (count == 0 ? "the owner of" : Long.toString(count)) + " configurations in " + namespace;
         return Futures.<@Nullable Void>applied(
-                        ack -> executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), ack))
+                        ack -> executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), 0, ack))
                 .thenApply(outcome -> {
                     changes.add(count);
                     return outcome.revision();

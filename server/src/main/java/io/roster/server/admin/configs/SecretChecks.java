@@ -92,13 +92,14 @@ public final class SecretChecks {
     }
 
     /** Executes a command, or acknowledges it with its rejection. */
-    void executeIfAccepted(Caller caller, ConfigCommand command, ConfigStore store, Ack<@Nullable Void> ack) {
+    void executeIfAccepted(
+            Caller caller, ConfigCommand command, ConfigStore store, long requestKey, Ack<@Nullable Void> ack) {
         if (!needsCheck(caller, command)) {
-            store.execute(command, ack);
+            store.execute(command, requestKey, ack);
             return;
         }
         var unused = check(caller, command)
-                .thenAccept(checked -> store.execute(checked, ack))
+                .thenAccept(checked -> store.execute(checked, requestKey, ack))
                 .exceptionally(failure -> {
                     if (Futures.cause(failure) instanceof RegistryException rejection) {
                         ack.done(Outcome.refused(rejection));

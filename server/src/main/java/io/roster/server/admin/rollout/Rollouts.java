@@ -15,7 +15,6 @@ import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -68,8 +67,7 @@ public final class Rollouts implements AutoCloseable {
         var start = new ConfigCommand.StartRollout(
                 key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
         try {
-            Futures.<@Nullable Void>applied(
-                            ack -> configs.execute(caller, key, START, start, Ack.keyed(requestKey, ack)))
+            Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, requestKey, ack))
                     .join();
         } catch (CompletionException failure) {
             ConfigEntry entry = configs.all().find(key);

@@ -31,12 +31,12 @@ public final class ConfirmedCommands {
     }
 
     /** See {@link CommandExecutor}. */
-    public <T extends @Nullable Object> void confirm(RegistryCommand<T> command, Ack<T> ack) {
+    public <T extends @Nullable Object> void confirm(RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (!isConfirmed(command, ack.level())) {
-            next.execute(command, ack);
+            next.execute(command, requestKey, ack);
             return;
         }
-        next.execute(command, outcome -> {
+        next.execute(command, requestKey, outcome -> {
             if (!outcome.isApplied()) {
                 ack.done(outcome);
                 return;

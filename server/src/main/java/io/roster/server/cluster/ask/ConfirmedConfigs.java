@@ -25,8 +25,8 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     }
 
     @Override
-    public void execute(ConfigCommand command, Ack<@Nullable Void> ack) {
-        next.execute(command, Ack.keyed(ack.requestKey(), outcome -> {
+    public void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack) {
+        next.execute(command, requestKey, outcome -> {
             if (outcome.refusal() != null) {
                 ack.done(outcome);
                 return;
@@ -38,7 +38,7 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
                                 : Outcome.refused(RegistryException.unavailable("the change has taken effect, but "
                                         + Futures.cause(failure).getMessage())));
             });
-        }));
+        });
     }
 
     @Override

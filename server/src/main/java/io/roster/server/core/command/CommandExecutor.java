@@ -9,6 +9,16 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface CommandExecutor {
 
-    /** Applies a command; its outcome comes after every reader can see the effect. */
-    <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack);
+    /**
+     * Applies a command; its outcome comes after every reader can see the effect.
+     *
+     * @param requestKey identifies a request for durable data, so that it takes effect once although its client
+     *     repeats it; 0 if there is none
+     */
+    <T extends @Nullable Object> void execute(RegistryCommand<T> command, long requestKey, Ack<T> ack);
+
+    /** The same for a request without a key. */
+    default <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+        execute(command, 0, ack);
+    }
 }

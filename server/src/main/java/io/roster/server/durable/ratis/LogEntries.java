@@ -2,17 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.StoredEntry;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.storage.NewerVersionException;
-import io.roster.server.storage.StoredMapper;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
 /** The content of an entry of the log: the commands that were written together. Stateless; thread: any. */
 final class LogEntries {
@@ -22,6 +23,9 @@ final class LogEntries {
 
     private static final int MAX_BYTES = CommandLog.MAX_COMMAND_BYTES + BYTES_PER_COMMAND;
 
+    private static final int COMMAND_TAG =
+            (StoredEntry.COMMANDS_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
     private LogEntries() {}
 
     static byte[] entry(List<byte[]> commands) {
@@ -30,11 +34,18 @@ final class LogEntries {
         return entry.build().toByteArray();
     }
 
-    private static List<ByteString> commands(String name, byte[] entry) throws IOException {
-        List<ByteString> commands;
+    /** Reads a {@link StoredEntry} with Ratis's own protobuf, so that only the commands are copied, and only once. */
+    private static List<byte[]> commands(String name, CodedInputStream entry) throws IOException {
+        List<byte[]> commands = new ArrayList<>();
         try {
-            commands = StoredEntry.parseFrom(StoredMapper.withoutCopies(entry)).getCommandsList();
-        } catch (InvalidProtocolBufferException unreadable) {
+            for (int tag = entry.readTag(); tag != 0; tag = entry.readTag()) {
+                if (tag == COMMAND_TAG) {
+                    commands.add(entry.readByteArray());
+                } else if (!entry.skipField(tag)) {
+                    throw new IOException("the tag " + tag + " ends no group");
+                }
+            }
+        } catch (IOException unreadable) {
             throw new IOException(name + " cannot be read", unreadable);
         }
         if (commands.isEmpty()) {
@@ -54,9 +65,9 @@ final class LogEntries {
             throw new IOException("the entry has " + entry.length + " bytes (expected: at most " + MAX_BYTES + ")");
         }
         int version = 0;
-        for (ByteString command : commands("the entry", entry)) {
-            applier.check(command.toByteArray());
-            version = Math.max(version, applier.version(command.toByteArray()));
+        for (byte[] command : commands("the entry", CodedInputStream.newInstance(entry))) {
+            applier.check(command);
+            version = Math.max(version, applier.version(command));
         }
         return version;
     }
@@ -69,10 +80,11 @@ final class LogEntries {
     static void check(CommandLog.Applier applier, List<LogEntryProto> entries) throws IOException {
         for (LogEntryProto entry : entries) {
             if (entry.hasStateMachineLogEntry()) {
-                byte[] content = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                for (ByteString command : commands("entry " + entry.getIndex() + " of the leader", content)) {
+                CodedInputStream content =
+                        entry.getStateMachineLogEntry().getLogData().newCodedInput();
+                for (byte[] command : commands("entry " + entry.getIndex() + " of the leader", content)) {
                     try {
-                        applier.checkWritten(command.toByteArray());
+                        applier.checkWritten(command);
                     } catch (NewerVersionException newer) {
                         // It is written. The server stops applying the log there, and says that it needs an update.
                     }
@@ -88,12 +100,12 @@ final class LogEntries {
      * @return completes when all are visible
      * @throws IOException if it cannot be read
      */
-    static CompletableFuture<Void> apply(CommandLog.Applier applier, long index, byte[] entry) throws IOException {
-        List<ByteString> commands = commands("entry " + index + " of the durable log", entry);
+    static CompletableFuture<Void> apply(CommandLog.Applier applier, long index, ByteString entry) throws IOException {
+        List<byte[]> commands = commands("entry " + index + " of the durable log", entry.newCodedInput());
         CompletableFuture<?>[] visible = new CompletableFuture<?>[commands.size()];
         for (int i = 0; i < visible.length; i++) {
             try {
-                visible[i] = applier.apply(index, commands.get(i).toByteArray());
+                visible[i] = applier.apply(index, commands.get(i));
             } catch (RuntimeException malformed) {
                 throw new IOException(
                         "entry " + index + " of the durable log cannot be applied: " + malformed.getMessage(),

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,7 +158,8 @@ final class LogFiles {
             lastEntry = segments.get(0).index() - 1;
         }
         Receiver<LogSegment.Entry> apply = entry -> {
-            var unused = LogEntries.apply(applier, entry.index(), Objects.requireNonNull(entry.content()));
+            var unused = LogEntries.apply(
+                    applier, entry.index(), UnsafeByteOperations.unsafeWrap(Objects.requireNonNull(entry.content())));
         };
         try {
             readSegments(segments, entry -> accepting(isDamageAccepted, apply, entry));

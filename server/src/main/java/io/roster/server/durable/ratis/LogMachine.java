@@ -27,6 +27,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
@@ -220,10 +221,10 @@ final class LogMachine extends BaseStateMachine {
             mark.advance(transaction.getLogEntry().getTerm(), index);
         }
         try {
-            byte[] entry = transaction.getStateMachineLogEntry().getLogData().toByteArray();
+            ByteString entry = transaction.getStateMachineLogEntry().getLogData();
             CompletableFuture<?> visible = LogEntries.apply(applier, index, entry);
             digests.add(index, applier.digest());
-            bytesSinceSnapshot.addAndGet(entry.length + BYTES_PER_COMMAND);
+            bytesSinceSnapshot.addAndGet(entry.size() + BYTES_PER_COMMAND);
             updateLastAppliedTermIndex(transaction.getLogEntry().getTerm(), index);
             return visible.thenApply(unused -> Message.EMPTY);
         } catch (IOException unreadable) {

@@ -91,17 +91,17 @@ public record OwnSide(
 
     /** Writes a value of the source, which does not count as a change made here. */
     <T extends @Nullable Object> void copy(DurableCommand<T> command) {
-        await(Futures.<T>applied(ack -> executor.execute(command, journal.asCopy(ack))));
+        await(Futures.<T>applied(ack -> executor.execute(command, journal.newCopyKey(), ack)));
         audit(command);
     }
 
     void copy(ConfigCommand command) {
-        await(Futures.<@Nullable Void>applied(ack -> configs.execute(command, journal.<@Nullable Void>asCopy(ack))));
+        await(Futures.<@Nullable Void>applied(ack -> configs.execute(command, journal.newCopyKey(), ack)));
         access.audit().changedByServer("Migration.Config", "configurations", AuditDetails.of(command));
     }
 
     void copy(NamespaceCommand command) {
-        await(Futures.<@Nullable Void>applied(ack -> namespaces.execute(command, journal.<@Nullable Void>asCopy(ack))));
+        await(Futures.<@Nullable Void>applied(ack -> namespaces.execute(command, journal.newCopyKey(), ack)));
         String action = command instanceof NamespaceCommand.Remove ? "RemoveNamespace" : "PutNamespace";
         access.audit().changedByServer("Migration." + action, command.id(), List.of());
     }

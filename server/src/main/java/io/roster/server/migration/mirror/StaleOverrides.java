@@ -84,10 +84,12 @@ final class StaleOverrides {
         if (override != null && !isCurrent) {
             InstanceOverride rest = retain(override, copy, change == null ? List.of() : change.getFieldsList());
             if (!rest.applyTo(copy).equals(override.applyTo(copy))) {
-                own.copy(
-                        rest.equals(new InstanceOverride(null, null, null))
-                                ? new DurableCommand.ReplaceOverrides(service, Map.of(), Set.of(key))
-                                : new DurableCommand.ReplaceOverrides(service, Map.of(key, rest), Set.of()));
+                if (rest.equals(new InstanceOverride(null, null, null))) {
+                    own.copy(new DurableCommand.ReplaceOverrides(service, Map.of(), Set.of(key)));
+                } else {
+                    // A copy would end the pending change of the values that stay.
+                    own.execute(new DurableCommand.ReplaceOverrides(service, Map.of(key, rest), Set.of()));
+                }
                 log.warn(
                         "values of the source replace those of an override that may be outdated: {}",
                         Text.shown("service " + service + ", instance " + key));

@@ -61,7 +61,7 @@ final class PersistentInstances implements CommandExecutor {
 
     @Override
     @SuppressWarnings("unchecked") // SetHealth returns nothing.
-    public <T extends @Nullable Object> void execute(RegistryCommand<T> command, Ack<T> ack) {
+    public <T extends @Nullable Object> void execute(RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (command instanceof SetHealth set) {
             storedHealth.add(set.isHealthy());
             Instance present = Objects.requireNonNull(node.registry()

@@ -31,7 +31,6 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.ResolvedConfig;
-import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -206,8 +205,7 @@ public final class ConfigCalls {
     private CompletableFuture<Long> execute(
             Caller caller, ConfigKey key, String action, ConfigCommand command, long requestKey) {
         long unique = NativeDecoder.requestKey(requestKey, key.toString());
-        return Futures.<@Nullable Void>applied(
-                        ack -> configs.execute(caller, key, action, command, Ack.keyed(unique, ack)))
+        return Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, action, command, unique, ack))
                 .thenApply(Outcome::revision);
     }
 

@@ -123,12 +123,12 @@ final class ConnectSession {
         List<Instance> instances = context.decoder().instances(register.instances());
         if (instances.get(0).isPersistent()) {
             context.shared()
-                    .execute(
+                    .commands()
+                    .executeIfAuthorized(
                             caller,
                             new RegisterPersistentInstances(service, instances, InstanceMatch.KEY),
-                            Ack.keyed(
-                                    NativeDecoder.requestKey(register.requestKey(), service.toString()),
-                                    replies.answering(id, () -> {})));
+                            NativeDecoder.requestKey(register.requestKey(), service.toString()),
+                            replies.answering(id, () -> {}));
             return;
         }
         RegisterInstances command = registrations.register(service, instances, register.isRepeated());
@@ -149,12 +149,12 @@ final class ConnectSession {
                 throw RegistryException.invalid("instances", "none", "the persistent instances to remove");
             }
             context.shared()
-                    .execute(
+                    .commands()
+                    .executeIfAuthorized(
                             caller,
                             new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
-                            Ack.keyed(
-                                    NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
-                                    deregistered(id, service, level)));
+                            NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
+                            deregistered(id, service, level));
             return;
         }
         RegistryCommand<@Nullable Void> command = registrations.deregister(service, keys);
