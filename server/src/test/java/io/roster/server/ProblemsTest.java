@@ -66,6 +66,17 @@ class ProblemsTest extends Sites {
     }
 
     @Test
+    void persistentInstancesAreNoClients() throws IOException {
+        Site site = site("one");
+        site.register("db", Site.persistent(1));
+        site.register("db", Site.persistent(2));
+        site.register("orders", 3);
+
+        assertThat(site.roster("status")).containsPattern("Clients +1 with");
+        assertThat(metrics(site)).contains("roster_clients 1.0");
+    }
+
+    @Test
     void aServiceIsUnavailableAsItsSubscribersSeeIt() throws IOException {
         Site site = site("one");
         site.register("db", Site.persistent(1));

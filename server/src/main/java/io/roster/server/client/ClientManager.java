@@ -213,7 +213,7 @@ public final class ClientManager {
     }
 
     private boolean isFull() {
-        return clients.size() - persistentCount.get() >= maxClients;
+        return count() >= maxClients;
     }
 
     /** What the clients of each principal use. */
@@ -379,8 +379,8 @@ public final class ClientManager {
         return connects.sum();
     }
 
-    /** How many clients there are. */
+    /** How many clients there are, without the owners of persistent instances, which every member has. */
     public int count() {
-        return clients.size();
+        return Math.max(0, clients.size() - persistentCount.get());
     }
 }

@@ -77,11 +77,11 @@ public final class ServerCalls extends NacosCalls {
                 .put("instanceCount", stats.getClaims())
                 .put("subscribeCount", stats.getSubscriptions())
                 .put("responsibleInstanceCount", stats.getClaims())
-                .put("clientCount", stats.getClients())
+                .put("clientCount", stats.getClients() + persistent)
                 .put("connectionBasedClientCount", connections)
-                .put("ephemeralIpPortClientCount", Math.max(0, stats.getClients() - connections - persistent))
+                .put("ephemeralIpPortClientCount", Math.max(0, stats.getClients() - connections))
                 .put("persistentIpPortClientCount", persistent)
-                .put("responsibleClientCount", stats.getClients())
+                .put("responsibleClientCount", stats.getClients() + persistent)
                 .put("load", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
                 .put("mem", (double) (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
     }
