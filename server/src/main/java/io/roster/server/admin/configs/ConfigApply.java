@@ -12,6 +12,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
@@ -77,8 +78,17 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         }
         boolean makesRevision = !commands.stream().allMatch(ConfigCommand.Own.class::isInstance);
         return configs.executeAll(caller, namespace, ACTION, commands)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)))
                 .thenApply(revision ->
                         response.setRevision(makesRevision ? revision : 0).build());
+    }
+
+    /** The caller has named no revision: the plan expects those that it has compared. */
+    private static Throwable explained(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException lost && lost.code() == RegistryException.Code.ABORTED
+                ? RegistryException.aborted("nothing was applied: another apply or change came first (" + lost.text()
+                        + "). Repeat the apply, which compares the files again")
+                : failure;
     }
 
     private static void checkOwner(String owner) {

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,6 +213,24 @@ class ConfigAsCodeTest {
             assertThat(server.run(0, "config get a") + server.run(0, "config get b"))
                     .isIn("10", "01");
         }
+    }
+
+    @Test
+    void theLoserOfTwoAppliesIsToldToRepeatIt() throws IOException {
+        write("left/a", "left");
+        write("right/a", "right");
+        write("base/a", "base");
+        String line = "config apply --owner shop " + folder;
+        String errors = "";
+        for (int round = 0; round < 200 && errors.isEmpty(); round++) {
+            apply(0, "base --owner shop");
+            var left = CompletableFuture.supplyAsync(() -> server.attempt("admin", line + "/left"));
+            errors = Stream.of(server.attempt("admin", line + "/right"), left.join())
+                    .filter(result -> result.exitCode() != 0)
+                    .map(result -> result.err())
+                    .collect(Collectors.joining());
+        }
+        assertThat(errors).contains("aborted: nothing was applied: another apply or change came first", "Repeat");
     }
 
     @Test
