@@ -5,6 +5,7 @@ package io.roster.server.durable;
 import io.roster.server.outcome.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -33,6 +34,11 @@ public interface CommandLog extends AutoCloseable {
      * @param server the name of the server
      */
     CompletableFuture<Void> transferLead(String server);
+
+    /** Asks the voters whether they follow the leader now. A log that cannot be shared has none. */
+    default CompletableFuture<Voters> voters() {
+        return CompletableFuture.completedFuture(new Voters(List.of(), List.of()));
+    }
 
     /** The state of the log; its problem is empty. */
     DurableLogView view();

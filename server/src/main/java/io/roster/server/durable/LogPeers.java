@@ -60,12 +60,17 @@ public interface LogPeers {
     /** How many servers belong to the cluster: more than are known while the addresses of some are missing. */
     int size();
 
+    /** Whether the leader lets a server keep its copy of the log. */
+    default boolean keepsCopy(String server) {
+        return server.equals(self()) || others().contains(server);
+    }
+
     /** Whether other servers can join, now or later. */
     default boolean canGrow() {
         return true;
     }
 
-    /** Calls another member. Fails if it cannot be reached or does not answer in time. */
+    /** Calls another server, which may be a former member. Fails if it cannot be reached or does not answer in time. */
     CompletableFuture<LogAnswer> call(String member, LogCall call, long timeoutMs);
 
     /** Answers calls from now on; null if the log is closed. A call that comes while it is closed asks to open it. */

@@ -76,7 +76,7 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     @Override
     public CompletableFuture<LogAnswer> call(String member, LogCall call, long timeoutMs) {
-        return calls.ask(member, transport -> transport.callLog(call, timeoutMs));
+        return calls.reach(member, transport -> transport.callLog(call, timeoutMs));
     }
 
     /** Completes with whether another member has a log; empty if too few answer to know. */

@@ -22,6 +22,7 @@ public final class MemberCalls {
 
     private final Map<String, GrpcTransport> transports = new ConcurrentHashMap<>();
     private final Function<Member, GrpcTransport> connect;
+    private volatile boolean isClosed;
 
     public MemberCalls(Function<Member, GrpcTransport> connect) {
         this.connect = connect;
@@ -50,6 +51,15 @@ public final class MemberCalls {
         return transport == null
                 ? CompletableFuture.failedFuture(new IOException(member + " does not belong to the cluster"))
                 : call.apply(transport);
+    }
+
+    /** The same for any server that has a copy of the Raft log. It may have no replication stream. */
+    <A> CompletableFuture<A> reach(String server, Function<GrpcTransport, CompletableFuture<A>> call) {
+        GrpcTransport present = transports.get(server);
+        if (!isClosed && (present == null || present.isClosed())) {
+            Member.parse(server).ifPresent(this::transport);
+        }
+        return ask(server, call);
     }
 
     /** Asks several members at once. Never fails. */
@@ -87,6 +97,7 @@ public final class MemberCalls {
     }
 
     public void close() {
+        isClosed = true;
         transports.values().forEach(GrpcTransport::close);
     }
 }

@@ -74,15 +74,11 @@ record Copies(List<RaftPeer> voters, List<RaftPeer> listeners) {
         return voters.size() > wantedVoters(members) / 2;
     }
 
-    /**
-     * The same with one more voter if there are too few: the listener that has the log for the longest time. One at a time, because
-     * a change must not replace a majority.
-     */
-    Copies withAnotherVoter(int members) {
-        if (voters.size() >= wantedVoters(members) || listeners.isEmpty()) {
-            return this;
-        }
-        return new Copies(and(voters, listeners.get(0)), listeners.subList(1, listeners.size()));
+    /** The same with a listener as a voter, if there are too few. One at a time: a change must not replace a majority. */
+    Copies withVoter(RaftPeer listener, int members) {
+        return voters.size() >= wantedVoters(members)
+                ? this
+                : only(peer -> !peer.equals(listener)).with(listener, true, members);
     }
 
     /** The voters and the listeners. */

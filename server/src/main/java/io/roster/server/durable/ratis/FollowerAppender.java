@@ -20,6 +20,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +80,7 @@ final class FollowerAppender extends LogAppenderBase {
 
     private void send() throws InterruptedException, RaftLogIOException {
         try {
-            SnapshotInfo snapshot = isProbing ? null : shouldInstallSnapshot();
+            SnapshotInfo snapshot = isProbing ? null : dueSnapshot();
             if (snapshot == null) {
                 append();
             } else {
@@ -95,6 +96,24 @@ final class FollowerAppender extends LogAppenderBase {
             isProbing = true;
             Thread.sleep(RETRY_MS);
         }
+    }
+
+    private @Nullable SnapshotInfo dueSnapshot() {
+        if (!isJoining()) {
+            return shouldInstallSnapshot();
+        }
+        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+        return latest != null && getFollower().getNextIndex() <= latest.getIndex() ? latest : null;
+    }
+
+    /**
+     * Whether the follower is new and has not caught up. Ratis 3.3.0 adds it to the group once it was offered a snapshot
+     * and lacks fewer than 1,000 entries, of any size ({@code LeaderStateImpl.checkProgress}). So the offer is only
+     * recorded when it has all that was committed before a call.
+     */
+    private boolean isJoining() {
+        return getLeaderState().isFollowerBootstrapping(getFollower())
+                && !getFollower().hasAttemptedToInstallSnapshot();
     }
 
     private void append() throws IOException {
@@ -136,11 +155,17 @@ final class FollowerAppender extends LogAppenderBase {
         if (request.getEntriesCount() > 0) {
             follower.updateMatchIndex(nextIndex - 1);
             follower.increaseNextIndex(nextIndex);
-            getLeaderState().onFollowerSuccessAppendEntries(follower);
         } else if (request.hasPreviousLog()) {
             // After a lost acknowledgement, a new member would otherwise not join before the next write. The index is
             // already committed, so this commits nothing.
             follower.updateMatchIndex(Math.min(request.getPreviousLog().getIndex(), request.getLeaderCommit()));
+        }
+        boolean hasCaughtUp = isJoining() && follower.getMatchIndex() >= request.getLeaderCommit();
+        if (hasCaughtUp) {
+            follower.setAttemptedToInstallSnapshot();
+        }
+        if (hasCaughtUp || request.getEntriesCount() > 0) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
     }
 
@@ -168,7 +193,6 @@ final class FollowerAppender extends LogAppenderBase {
             throw new IOException(unreadable);
         }
         getFollower().setSnapshotIndex(snapshot.getIndex());
-        getFollower().setAttemptedToInstallSnapshot();
     }
 
     private void install(InstallSnapshotRequestProto part) throws IOException {

@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -27,6 +28,7 @@ final class GroupCalls implements LogPeers.Handler {
 
     private final RaftServer server;
     private final LogGroup group;
+    private final Reconfiguration reconfiguration;
     private final LogMachine machine;
     private final LogIdentity identity;
     private final Promotion promotion;
@@ -44,6 +46,7 @@ final class GroupCalls implements LogPeers.Handler {
     GroupCalls(
             RaftServer server,
             LogGroup group,
+            Reconfiguration reconfiguration,
             LogMachine machine,
             LogIdentity identity,
             Promotion promotion,
@@ -53,6 +56,7 @@ final class GroupCalls implements LogPeers.Handler {
             Executor threads) {
         this.server = server;
         this.group = group;
+        this.reconfiguration = reconfiguration;
         this.machine = machine;
         this.identity = identity;
         this.promotion = promotion;
@@ -89,10 +93,13 @@ final class GroupCalls implements LogPeers.Handler {
         return switch (call.getBodyCase()) {
             case STATUS ->
                 CompletableFuture.completedFuture(LogAnswer.newBuilder()
-                        .setStatus(group.status(machine.digests()).toBuilder().setCommonVersion(copies.commonVersion()))
+                        .setStatus(group.status(machine.digests()).toBuilder()
+                                .setCommonVersion(copies.commonVersion())
+                                .addAllSilent(
+                                        call.getStatus().getWithSilent() ? health.silent(any -> true) : List.of()))
                         .build());
             case JOIN -> {
-                group.add(call.getJoin());
+                reconfiguration.add(call.getJoin());
                 yield CompletableFuture.completedFuture(LogAnswer.getDefaultInstance());
             }
             case WRITE ->

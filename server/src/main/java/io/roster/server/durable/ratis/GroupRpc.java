@@ -157,7 +157,10 @@ final class GroupRpc implements RaftServerRpc {
     private byte[] call(RaftRpcRequestProto header, LogCall.Builder call, long timeoutMs) throws IOException {
         RaftPeerId id = RaftPeerId.valueOf(header.getReplyId());
         String member = members.get(id);
-        if (member == null || !peers.others().contains(member)) {
+        // A former member votes until it has left the group. But a copy of a data directory that runs at another
+        // address must not call the cluster that it came from.
+        boolean isAtKnownAddress = peers.self().equals(members.get(RaftPeerId.valueOf(header.getRequestorId())));
+        if (member == null || !(peers.others().contains(member) || (isAtKnownAddress && peers.canGrow()))) {
             throw new IOException("server " + id + " at " + member
                     + " is not a member of the cluster (expected: one of " + peers.others() + ")");
         }

@@ -12,23 +12,19 @@ import io.roster.server.durable.LogPeers;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
@@ -49,16 +45,12 @@ final class LogGroup {
 
     private static final long CALL_TIMEOUT_MS = 2_000;
     private static final long HAND_OVER_TIMEOUT_MS = 500;
-    private static final int UPDATES_PER_JOIN = 10;
 
     private final LogIdentity peers;
     private final RaftPeerId self;
     private final RaftServer server;
     private final RaftServer.Division division;
     private final ClientId client = ClientId.randomId();
-
-    /** The number of calls of {@link #update}, which one thread makes. */
-    private int updates;
 
     /** What the leader had committed when it was first asked; -1 before. Used by the thread that opens the log. */
     private long committedAtStart = -1;
@@ -68,9 +60,6 @@ final class LogGroup {
 
     /** The index of the entry that has it. */
     private long loggedAt = -1;
-
-    /** The servers that have asked for a copy. */
-    private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
     /** Until then, nothing is written before all members have joined. */
     private volatile long awaitsAllUntil = System.nanoTime();
@@ -107,7 +96,7 @@ final class LogGroup {
         return statuses;
     }
 
-    private Copies present() {
+    Copies present() {
         return Copies.of(division.getRaftConf());
     }
 
@@ -187,28 +176,13 @@ final class LogGroup {
                 : "only " + present.size() + " of " + members + " servers have joined the durable log";
     }
 
-    private boolean isNew() {
+    /** Whether the members of a new log may still be joining it. */
+    boolean isNew() {
         return System.nanoTime() - awaitsAllUntil < 0;
     }
 
-    private boolean isPreferred(String member) {
-        List<String> others = new ArrayList<>(peers.others());
-        others.add(peers.self());
-        others.remove(member);
-        return Copies.isPreferred(member, others);
-    }
-
-    /**
-     * Whether a server must wait until all others ask, too. If the second server lost its copy before the third one had one, the
-     * first could have no majority any more.
-     */
-    private boolean mustWait(String member) {
-        joining.add(member);
-        return isNew() && !joining.containsAll(peers.others());
-    }
-
     /** Whether the group is not being changed. */
-    private boolean isSettled() {
+    boolean isSettled() {
         RaftConfiguration present = division.getRaftConf();
         return present.getPreviousPeers().isEmpty()
                 && present.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
@@ -366,22 +340,6 @@ final class LogGroup {
         }
     }
 
-    /** Asks the leader to add this server, or removes servers from the group that have left the cluster. */
-    void update() {
-        if (info().isLeader()) {
-            Copies present = present();
-            boolean isAllKnown = peers.others().size() + 1 == peers.size();
-            Copies next = isAllKnown ? present.only(this::isInCluster) : present;
-            next = isNew() ? next : next.withAnotherVoter(peers.size());
-            if (info().isLeaderReady() && isSettled() && !next.equals(present)) {
-                replace(next);
-            }
-        } else if (!isMember() || updates++ % UPDATES_PER_JOIN == 0) {
-            // A server that was removed and has come back may not know that the group has gone on without it.
-            askToJoin();
-        }
-    }
-
     /** Asks the leader to add this server. */
     void askToJoin() {
         LogCall call = LogCall.newBuilder()
@@ -396,46 +354,7 @@ final class LogGroup {
         return peer.getId().equals(self) || peers.others().contains(peer.getAddress());
     }
 
-    /** Adds a server if this one leads the group; Ratis refuses to add a majority at once. A former copy of the same server is removed. */
-    void add(LogJoin request) {
-        if (!info().isLeaderReady() || !peers.others().contains(request.getMember())) {
-            return;
-        }
-        RaftPeerId id = RaftPeerId.valueOf(request.getId());
-        RaftPeer present = find(id);
-        if (present != null && present.getAddress().equals(request.getMember())) {
-            return;
-        }
-        if (!mustWait(request.getMember())) {
-            replace(present()
-                    .only(peer -> !peer.getId().equals(id) && !peer.getAddress().equals(request.getMember()))
-                    .with(peer(id, request.getMember()), !isNew() || isPreferred(request.getMember()), peers.size()));
-        }
-    }
-
     static RaftPeer peer(RaftPeerId id, String member) {
         return RaftPeer.newBuilder().setId(id).setAddress(member).build();
-    }
-
-    private void replace(Copies next) {
-        // This server may have another address than in its earlier run.
-        List<RaftPeer> voters = next.voters().stream()
-                .map(peer -> peer.getId().equals(self) ? peer(self, peers.self()) : peer)
-                .toList();
-        try {
-            var unused = server.setConfigurationAsync(new SetConfigurationRequest(
-                            client, self, RatisLog.GROUP, CallId.getAndIncrement(), voters, next.listeners()))
-                    .whenComplete((reply, failure) -> {
-                        if (failure == null && reply.isSuccess()) {
-                            log.info(
-                                    "the durable log is on {}; {} count for the majority",
-                                    addresses(next.all()),
-                                    voters.size());
-                        }
-                    });
-        } catch (IOException busy) {
-            // The server asks again, and an earlier change may still be under way.
-            log.debug("the group of the durable log cannot be changed now: {}", busy.getMessage());
-        }
     }
 }

@@ -3,10 +3,15 @@
 package io.roster.server.durable.ratis;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /** Finds out whether the servers that have the log receive it. Thread: any. */
@@ -72,6 +77,20 @@ final class LogHealth {
                 ? ""
                 : "the committed entry " + awaited + " has waited for " + TimeUnit.MILLISECONDS.toSeconds(waitedMs)
                         + " s";
+    }
+
+    /** The followers that have the log up to an entry. Only the leader knows them. */
+    Set<RaftPeerId> followersWith(long index) {
+        List<ServerRpcProto> followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        // Both have the same order.
+        long[] matched = info.getFollowerMatchIndices();
+        if (matched == null || matched.length != followers.size()) {
+            return Set.of();
+        }
+        return IntStream.range(0, matched.length)
+                .filter(i -> matched[i] >= index)
+                .mapToObj(i -> RaftPeerId.valueOf(followers.get(i).getId().getId()))
+                .collect(Collectors.toSet());
     }
 
     /** The addresses of servers that do not answer this one. Only the leader knows them. */

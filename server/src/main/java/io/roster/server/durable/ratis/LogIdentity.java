@@ -212,6 +212,11 @@ final class LogIdentity implements LogPeers {
     }
 
     @Override
+    public boolean keepsCopy(String server) {
+        return peers.keepsCopy(server);
+    }
+
+    @Override
     public boolean canGrow() {
         return peers.canGrow();
     }

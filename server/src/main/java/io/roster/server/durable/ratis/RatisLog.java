@@ -11,6 +11,7 @@ import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.DurableLogView;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.durable.LogStatuses;
+import io.roster.server.durable.Voters;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
@@ -90,6 +91,7 @@ public final class RatisLog implements CommandLog {
     private final LogGroup group;
     private final Promotion promotion;
     private final LogHealth health;
+    private final Reconfiguration reconfiguration;
     private final OtherCopies copies;
     private final Writes writes;
 
@@ -121,6 +123,7 @@ public final class RatisLog implements CommandLog {
         this.group = new LogGroup(peers, server);
         this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
         this.health = new LogHealth(info, System::nanoTime);
+        this.reconfiguration = new Reconfiguration(peers, server, group, health);
         this.threads =
                 peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
@@ -227,8 +230,8 @@ public final class RatisLog implements CommandLog {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
             }
-            peers.answerWith(
-                    new GroupCalls(server, group, machine, peers, promotion, health, copies, writes, callThreads));
+            peers.answerWith(new GroupCalls(
+                    server, group, reconfiguration, machine, peers, promotion, health, copies, writes, callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup(canStartAlone);
             // From now on, only a lost mark is empty.
@@ -322,7 +325,7 @@ public final class RatisLog implements CommandLog {
             return;
         }
         try {
-            group.update();
+            reconfiguration.update();
             if (checks++ % CHECKS_PER_QUESTION == 0) {
                 copies.ask();
                 Objects.requireNonNull(mark).force();
@@ -383,6 +386,11 @@ public final class RatisLog implements CommandLog {
         return result.thenCompose(problem -> problem.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new IOException(problem)));
+    }
+
+    @Override
+    public CompletableFuture<Voters> voters() {
+        return reconfiguration.voters();
     }
 
     @Override

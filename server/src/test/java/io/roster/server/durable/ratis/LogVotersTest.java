@@ -9,6 +9,7 @@ import io.roster.server.durable.ratis.ConnectedLogs.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,8 +119,13 @@ class LogVotersTest {
         Member listener = listener();
         append(listener, "a");
         listener.reopen();
-        Member leaving = voter(true);
-        logs.disconnect(listener);
+        Member leaving = voter(false);
+        long committed = voter(true).log().view().committed();
+        eventually(() -> listener.log().view().applied() >= committed);
+        // It answers, but receives no more entries.
+        logs.use((from, to, call, deliver) -> to == listener && call.hasAppend()
+                ? CompletableFuture.failedFuture(new IOException("lost"))
+                : deliver.apply(call));
         leave(leaving);
         eventually(() -> logs.members().stream()
                 .filter(member -> member != listener && member.isOpen())
