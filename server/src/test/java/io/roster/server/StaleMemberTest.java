@@ -168,9 +168,9 @@ class StaleMemberTest extends Sites {
                 .forEach(route -> responses.put(
                         route,
                         http.sendAsync(
-                                request(stale, route.split(" ")[1])
+                                request(stale, route.split(" ", 2)[1])
                                         .header("Content-Type", "application/json")
-                                        .method(route.split(" ")[0], HttpRequest.BodyPublishers.ofString("{}"))
+                                        .method(route.split(" ", 2)[0], HttpRequest.BodyPublishers.ofString("{}"))
                                         .build(),
                                 HttpResponse.BodyHandlers.ofString())));
 
