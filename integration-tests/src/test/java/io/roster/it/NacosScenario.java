@@ -67,6 +67,7 @@ final class NacosScenario {
             }
             case "restart" -> new NacosRestartScenario(this, true).run();
             case "restart-over-http" -> new NacosRestartScenario(this, false).run();
+            case "fleet" -> new NacosFleetScenario(this).run();
             case "persistent" -> new NacosPersistentScenarios(this).persistent();
             case "configs" -> new NacosConfigScenarios(this).configs();
             case "configs-cas" -> new NacosConfigScenarios(this).compareAndSet();

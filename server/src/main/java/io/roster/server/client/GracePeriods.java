@@ -3,7 +3,9 @@
 package io.roster.server.client;
 
 import io.roster.server.loop.EventLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,13 +70,16 @@ public final class GracePeriods {
         }
         endAfter(client, begun, loop, message);
         if (begun != null && begun.lengthMs() > 0) {
-            lost.accept(client, () -> {
-                if (client.closeAfter(begun)) {
-                    clients.release(
-                            client, CloseReason.ENDED, "its stream broke, and its instances refuse connections");
-                }
-            });
+            detectCrash(client, begun);
         }
+    }
+
+    private void detectCrash(ConnectionBasedClient client, GracePeriod begun) {
+        lost.accept(client, () -> {
+            if (client.closeAfter(begun)) {
+                clients.release(client, CloseReason.ENDED, "its stream broke, and its instances refuse connections");
+            }
+        });
     }
 
     /**
@@ -95,8 +100,42 @@ public final class GracePeriods {
         endAfter(client, client.startGracePeriod(null, loop.nowMs(), graceMs), loop, message);
     }
 
-    /** A client whose reconnect fails has as much time as one that has not tried yet. */
-    private boolean isExpected(ConnectionBasedClient client, EventLoop loop) {
+    /**
+     * The stream of a client without a session has ended. If the client is reconnecting, its registrations stay as after
+     * {@link #onStreamReplaced}. Otherwise it ends for the given reason.
+     *
+     * @param isReconnect asked only if the client has registrations; they stay until the answer
+     */
+    public void onStreamEnded(
+            ConnectionBasedClient client,
+            CloseReason reason,
+            EventLoop loop,
+            long graceMs,
+            Supplier<CompletableFuture<Boolean>> isReconnect,
+            String message) {
+        GracePeriod begun = client.startGracePeriod(null, loop.nowMs(), graceMs);
+        if (begun == null) {
+            return;
+        }
+        if (begun.lengthMs() == 0) {
+            clients.release(client, reason, message);
+            return;
+        }
+        var unused = isReconnect.get().whenComplete((mayReturn, failure) -> {
+            if (failure != null) {
+                log.warn("it is not known whether client {} is reconnecting", client.id(), failure);
+            }
+            if (failure != null || mayReturn) {
+                endIn(graceMs, client, begun, loop, message + " during a reconnect");
+                detectCrash(client, begun);
+            } else if (client.closeAfter(begun)) {
+                clients.release(client, reason, message);
+            }
+        });
+    }
+
+    /** Whether a client has just reconnected while others still do. If that fails, it has as much time as one that has not tried yet. */
+    public boolean isExpected(ConnectionBasedClient client, EventLoop loop) {
         return clients.reconnects().areExpected() && client.isReconnecting(loop.nowMs());
     }
 

@@ -25,6 +25,9 @@ final class NacosConnection {
     /** Null until the first call of a Nacos client: the connections of other clients need no memory for it. */
     private @Nullable Identity identity;
 
+    /** Null unless the client has sent a ServerCheckRequest. Ends with the handshake. */
+    private @Nullable ConnectionStart checked;
+
     private @Nullable NacosSession session;
     private boolean hasEnded;
 
@@ -116,6 +119,15 @@ final class NacosConnection {
         return session;
     }
 
+    /** The client has sent a ServerCheckRequest; false unless that is the start of the connection. */
+    synchronized boolean check(ConnectionStart start) {
+        if (hasEnded || session != null || checked != null) {
+            return false;
+        }
+        checked = start;
+        return true;
+    }
+
     /**
      * Sets the session.
      *
@@ -126,7 +138,14 @@ final class NacosConnection {
             return false;
         }
         session = newSession;
+        endCheck();
         return true;
+    }
+
+    private synchronized void endCheck() {
+        if (checked != null) {
+            checked.end();
+        }
     }
 
     /** A session has ended; the connection may continue. */
@@ -139,6 +158,7 @@ final class NacosConnection {
         synchronized (this) {
             hasEnded = true;
             last = session;
+            endCheck();
         }
         if (last != null) {
             last.end(CloseReason.LOST, "its connection ended");

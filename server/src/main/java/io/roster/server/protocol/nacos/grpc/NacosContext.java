@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param shared the objects that all protocols use
  * @param limits the limits of the streams of all protocols
  * @param keepAlives the sessions of each push loop
+ * @param nextConnections tells reconnects from shutdowns
  * @param kinds which kinds of instances a service may have
  * @param requestIds creates ids that are unique among the messages of this server
  */
@@ -29,6 +30,7 @@ record NacosContext(
         ProtocolContext shared,
         StreamLimits limits,
         Map<Fanout, SessionKeepAlive> keepAlives,
+        NextConnections nextConnections,
         FuzzyWatchIndex watches,
         FuzzyWatchIndex configWatches,
         NacosDecoder decoder,

@@ -57,6 +57,7 @@ public final class NacosServices {
                 shared,
                 limits,
                 Map.copyOf(keepAlives),
+                new NextConnections(shared),
                 watches,
                 configWatches,
                 new NacosDecoder(registryLimits),

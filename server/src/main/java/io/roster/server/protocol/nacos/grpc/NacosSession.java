@@ -7,7 +7,9 @@ import io.grpc.Status;
 import io.roster.server.client.ClientNetwork;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.GracePeriods;
 import io.roster.server.config.ListenerSession;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -52,6 +54,7 @@ final class NacosSession implements OutboundStream {
     private final NacosContext context;
     private final NacosConnection connection;
     private final ConnectionBasedClient client;
+    private final ConnectionStart start;
     private final Fanout fanout;
     private final EventLoop loop;
     private final GrpcOutboundStream out;
@@ -64,7 +67,6 @@ final class NacosSession implements OutboundStream {
     private final ConfigListening configs;
     private final FuzzyWatches configWatches;
     private final SessionLogins logins;
-    private final long openedMs;
     private boolean hasEnded;
 
     /** Null unless a registration or a subscription was refused for its token. */
@@ -80,15 +82,16 @@ final class NacosSession implements OutboundStream {
             NacosContext context,
             NacosConnection connection,
             ConnectionBasedClient client,
+            ConnectionStart start,
             Fanout fanout,
             GrpcOutboundStream out) {
         this.context = context;
         this.connection = connection;
         this.client = client;
+        this.start = start;
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.out = out;
-        this.openedMs = loop.nowMs();
         this.outbox = fanout.open(client, context.lists(), this);
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
         this.watches = new FuzzyWatches(context, context.watches(), loop, out);
@@ -143,6 +146,15 @@ final class NacosSession implements OutboundStream {
         client.touch(loop.nowMs());
     }
 
+    /** The client subscribes to services, or queries them. */
+    void onRead() {
+        start.onRead(loop.nowMs());
+    }
+
+    void onRegister(InstanceKey instance) {
+        start.onRegister(instance);
+    }
+
     /**
      * Subscribes to a service. The server pushes the list in addition to the response, because clients that subscribe
      * again after a reconnect ignore the response. If the same subscription exists already, there is no push.
@@ -171,7 +183,7 @@ final class NacosSession implements OutboundStream {
     private boolean mayKeepEarlierList() {
         return context.shared().startupGrace().mayMissInstances()
                 && isJavaClient()
-                && loop.nowMs() - openedMs < RECONNECT_MS;
+                && start.ageMs(loop.nowMs()) < RECONNECT_MS;
     }
 
     private boolean isJavaClient() {
@@ -358,14 +370,22 @@ final class NacosSession implements OutboundStream {
     /** The stream or its connection has ended, whichever comes first. Any thread. */
     void end(CloseReason reason, String message) {
         connection.close(this);
+        start.end();
+        GracePeriods grace = context.shared().clients().gracePeriods();
         if (isReplaced) {
-            context.shared().clients().gracePeriods().onStreamReplaced(client, loop, REDO_MS, message);
-        } else if (reason == CloseReason.GRACEFUL
-                && !context.shared().clients().gracePeriods().isAfterPause(loop)) {
-            context.shared().clients().close(client, reason, message);
-        } else {
+            grace.onStreamReplaced(client, loop, REDO_MS, message);
+        } else if (grace.isAfterPause(loop) || (reason == CloseReason.LOST && grace.isExpected(client, loop))) {
             // A client that leaves a paused server for another one closes its stream in order, too.
-            context.shared().clients().gracePeriods().onStreamLost(client, null, loop, message);
+            grace.onStreamLost(client, null, loop, message);
+        } else {
+            // The client drops a replaced connection right after closing its stream, so the server may see either.
+            grace.onStreamEnded(
+                    client,
+                    reason,
+                    loop,
+                    REDO_MS,
+                    () -> context.nextConnections().isAwaited(client, start),
+                    message);
         }
         boolean hasLeft = isReplaced || connection.isClosedByClient();
         ListenerSession.End ending = ending(reason);

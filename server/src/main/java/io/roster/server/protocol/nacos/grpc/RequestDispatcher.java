@@ -68,6 +68,7 @@ final class RequestDispatcher {
             return;
         }
         if (type.equals("ServerCheckRequest")) {
+            context.nextConnections().onServerCheck(connection, payload.clientIp());
             new ResponseWriter(response, "ServerCheckResponse").ok(json -> {
                 json.writeStringField("connectionId", connection.id());
                 json.writeBooleanField("supportAbilityNegotiation", true);

@@ -113,6 +113,7 @@ final class RequestHandlers {
     }
 
     private static void watch(Request request) {
+        request.session().onRead();
         request.session().watches().onRequest(request.body(), request.caller(), request.response());
     }
 
@@ -128,6 +129,9 @@ final class RequestHandlers {
             RequestBody body = request.body();
             ServiceName service = context.decoder().service(body.namespace, body.group, body.service);
             access.authorize(request.caller(), role, service, request.type());
+            if (role == Role.READ) {
+                request.session().onRead();
+            }
             action.run(request, service);
         };
     }
@@ -223,6 +227,7 @@ final class RequestHandlers {
         }
         if (!instances.isEmpty()) {
             context.kinds().check(service, false);
+            request.session().onRegister(instances.get(0).key());
         }
         context.shared()
                 .execute(
@@ -297,6 +302,7 @@ final class RequestHandlers {
     }
 
     private void list(Request request) {
+        request.session().onRead();
         RequestBody body = request.body();
         String namespace = context.decoder().namespace(body.namespace);
         String group = context.decoder().group(body.group);

@@ -95,6 +95,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
                     client,
                     unserved.text());
         }
+        ConnectionStart start = context.nextConnections().onHandshake(client.info());
         if (setup.isAwaitingAbilities()) {
             out().send(Payloads.of("SetupAckRequest", json -> {
                 json.writeObjectFieldStart("headers");
@@ -108,7 +109,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
                 json.writeStringField("module", "internal");
             }));
         }
-        NacosSession opened = new NacosSession(context, connection, client, fanout(), out());
+        NacosSession opened = new NacosSession(context, connection, client, start, fanout(), out());
         session = opened;
         if (!connection.open(opened)) {
             opened.end(CloseReason.LOST, "its connection ended");
