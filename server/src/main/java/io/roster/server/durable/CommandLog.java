@@ -56,11 +56,6 @@ public interface CommandLog extends AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Whether all members can apply commands of a format version. */
-    default boolean accepts(int version) {
-        return true;
-    }
-
     /** Whether the log can still be written. If not, it must be closed and opened again. */
     boolean isUsable();
 

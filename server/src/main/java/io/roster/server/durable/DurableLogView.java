@@ -18,6 +18,7 @@ import java.util.List;
  * @param term grows with each election of a leader
  * @param bytes the size of what a start would read
  * @param failedChanges how many changes through this server have failed since its start
+ * @param clusterVersion the newest format version that all members can apply; 0 if the log is not open
  */
 public record DurableLogView(
         String problem,
@@ -30,11 +31,12 @@ public record DurableLogView(
         long applied,
         long term,
         long bytes,
-        long failedChanges) {
+        long failedChanges,
+        int clusterVersion) {
 
     /** The server has no durable data, or has not opened its log. */
     public static final DurableLogView CLOSED =
-            new DurableLogView("", "", List.of(), List.of(), List.of(), List.of(), 0, 0, 0, 0, 0);
+            new DurableLogView("", "", List.of(), List.of(), List.of(), List.of(), 0, 0, 0, 0, 0, 0);
 
     /** The same with what this server knows of its changes. */
     public DurableLogView with(String newProblem, long newFailedChanges) {
@@ -49,7 +51,8 @@ public record DurableLogView(
                 applied,
                 term,
                 bytes,
-                newFailedChanges);
+                newFailedChanges,
+                clusterVersion);
     }
 
     /** What people should look at: why durable data cannot be written, or which server lacks them. Empty if all is well. */

@@ -272,6 +272,14 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
     }
 
+    /**
+     * Whether all members can apply the commands of a feature. In a cluster it is false until the log is open. The log
+     * checks each command again, so a caller need not ask if it has no other way.
+     */
+    public boolean supports(ClusterFeature feature) {
+        return !isShared || feature.isIn(commands.view().clusterVersion());
+    }
+
     /** What fails in the background. */
     public Stream<Problem> problems() {
         return commands.problems();
@@ -395,7 +403,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     @Override
     public void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack) {
         HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
-        HistoryLimits limits = configs().mayDropDeleted(command) && (!isShared || commands.accepts(KEEPS_DELETED_SINCE))
+        HistoryLimits limits = configs().mayDropDeleted(command)
+                        && (!isShared || commands.view().clusterVersion() >= KEEPS_DELETED_SINCE)
                 ? aged.keepingDeleted()
                 : aged;
         Budget.Reservation reserved;

@@ -160,15 +160,6 @@ final class ReopeningLog implements AutoCloseable {
         return log == null || !log.isDone() || log.isCompletedExceptionally() ? null : log.join();
     }
 
-    /** See {@link CommandLog#accepts}; false while the log is not open. */
-    boolean accepts(int version) {
-        CompletableFuture<CommandLog> log = present();
-        return log != null
-                && log.isDone()
-                && !log.isCompletedExceptionally()
-                && log.join().accepts(version);
-    }
-
     /** Writes a command after all earlier ones; see {@link CommandLog#append}. */
     CompletableFuture<Void> append(byte[] command) {
         CompletableFuture<CommandLog> log = open();

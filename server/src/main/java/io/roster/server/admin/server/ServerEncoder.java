@@ -23,6 +23,7 @@ final class ServerEncoder {
                 .addAllServers(log.servers())
                 .setCommitted(log.committed())
                 .setApplied(log.applied())
+                .setClusterVersion(log.clusterVersion())
                 .build();
     }
 

@@ -5,8 +5,11 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
+import io.roster.server.durable.ClusterFeature;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */
@@ -37,6 +40,18 @@ final class MembersCommand extends ServerCommand {
                         String.join(" ", each.getDifferentSettingsList())));
         table.print(out);
         out.println("Durable log: " + Table.printable(text(members.getDurableLog())));
+        int version = members.getDurableLog().getClusterVersion();
+        if (version > 0) {
+            out.println("Cluster version: " + versionText(version));
+        }
+    }
+
+    private static String versionText(int version) {
+        String missing = Stream.of(ClusterFeature.values())
+                .filter(feature -> !feature.isIn(version))
+                .map(ClusterFeature::description)
+                .collect(Collectors.joining(", "));
+        return version + (missing.isEmpty() ? "" : ". Upgrade and start all members for: " + missing);
     }
 
     static String text(DurableLog log) {

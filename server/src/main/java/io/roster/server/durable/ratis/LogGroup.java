@@ -210,7 +210,7 @@ final class LogGroup {
      * @param differing the servers that have other data
      * @param bytes its size
      */
-    DurableLogView view(String problem, LogHealth health, List<String> differing, long bytes) {
+    DurableLogView view(String problem, LogHealth health, List<String> differing, long bytes, int clusterVersion) {
         String leader = leader();
         List<String> voters = addresses(present().voters());
         return new DurableLogView(
@@ -224,7 +224,8 @@ final class LogGroup {
                 info().getLastAppliedIndex(),
                 info().getCurrentTerm(),
                 bytes,
-                0);
+                0,
+                clusterVersion);
     }
 
     /**

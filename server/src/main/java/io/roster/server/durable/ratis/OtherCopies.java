@@ -154,6 +154,16 @@ final class OtherCopies {
         return Math.min(common, VersionTable.KNOWN.newest());
     }
 
+    /** The lowest version of the members. One that does not answer counts with the version that all had once. */
+    int clusterVersion() {
+        List<String> others = peers.others();
+        int lowest = others.size() + 1 < peers.size() ? commonVersion() : VersionTable.KNOWN.newest();
+        return others.stream()
+                .map(statuses::get)
+                .mapToInt(status -> status == null ? common : status.getVersion())
+                .reduce(lowest, Math::min);
+    }
+
     /** The members that have other data, sorted. */
     List<String> differing() {
         return List.copyOf(differing);

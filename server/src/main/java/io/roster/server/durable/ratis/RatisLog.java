@@ -395,7 +395,7 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public DurableLogView view() {
-        return group.view(problem(), health, copies.differing(), machine.bytes());
+        return group.view(problem(), health, copies.differing(), machine.bytes(), copies.clusterVersion());
     }
 
     private String problem() {
@@ -458,11 +458,6 @@ public final class RatisLog implements CommandLog {
                 .thenComposeAsync(
                         same -> whenApplied(same, deadlineNs),
                         CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, Runnable::run));
-    }
-
-    @Override
-    public boolean accepts(int version) {
-        return copies.obstacle(version, 0) == null;
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.durable.ClusterFeature;
 import io.roster.server.durable.LogPeers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,6 +113,28 @@ class OtherCopiesTest {
         copies.ask();
         assertThat(copies.obstacle(2, 100)).isNull();
         assertThat(copies.obstacle(3, 100)).isEqualTo("b:1 cannot apply this change: update that server first");
+    }
+
+    @Test
+    void theClusterVersionIsTheLowestOfTheMembers() throws IOException {
+        OtherCopies copies = new OtherCopies(peers, folder, digests);
+        running.put("b:1", version(4));
+        running.put("c:1", version(3));
+        copies.ask();
+        assertThat(copies.clusterVersion()).isEqualTo(3);
+
+        running.remove("c:1");
+        copies.ask();
+        assertThat(ClusterFeature.LOGIN_REVOCATION.isIn(copies.clusterVersion()))
+                .as("c may return with its version")
+                .isFalse();
+
+        running.put("c:1", version(4));
+        copies.ask();
+        running.clear();
+        assertThat(ClusterFeature.LOGIN_REVOCATION.isIn(new OtherCopies(peers, folder, digests).clusterVersion()))
+                .as("after a restart")
+                .isTrue();
     }
 
     @Test
