@@ -36,6 +36,8 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.NetworkMap;
+import io.roster.server.core.model.Zones;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.storage.VersionTable;
@@ -73,7 +75,9 @@ class DurableRolloutsTest {
     @BeforeEach
     void create() {
         state = new DurableState(
-                DurableStore.contentsIn(folder), new Budget("config memory", 1 << 20, 1, "delete some"));
+                DurableStore.contentsIn(folder),
+                new Budget("config memory", 1 << 20, 1, "delete some"),
+                new Zones(NetworkMap.EMPTY));
         state.apply(new NamespaceCommand.Put(
                 new Namespace("pr", "", "").withParent("test"), DeclareService.Condition.ALWAYS));
         apply(publish("", "stable"));
