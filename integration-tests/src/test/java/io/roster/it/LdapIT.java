@@ -181,7 +181,7 @@ class LdapIT {
         String token = login("developer", "secret").join().token();
         restart(ldap -> ldap.putArray("urls").add(down));
         assertThat(outcome("developer", "secret")).isEqualTo(OUTAGE);
-        assertThat(access.authenticateToken(token).name()).isEqualTo(DEVELOPER);
+        assertThat(access.authenticator().authenticateToken(token).name()).isEqualTo(DEVELOPER);
     }
 
     @Test
@@ -221,8 +221,9 @@ class LdapIT {
         slapd.usersFile(directory, ldap -> ldap.withArray("rules").remove(0));
         files.start(10);
         await().atMost(Timeouts.EVENT)
-                .untilAsserted(() -> assertThatThrownBy(() -> access.authenticateToken(token))
-                        .isInstanceOf(RegistryException.class));
+                .untilAsserted(
+                        () -> assertThatThrownBy(() -> access.authenticator().authenticateToken(token))
+                                .isInstanceOf(RegistryException.class));
         assertThat(outcome("operator", "secret")).contains("no rule matches corp#operator");
     }
 

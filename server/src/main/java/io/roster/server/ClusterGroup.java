@@ -141,7 +141,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     private @Nullable KeyProofs proofs(TokenKey keys, AccessControl access) throws IOException {
-        byte[] key = access.isOn() ? access.tokenKey() : keys.readIfPresent();
+        byte[] key = access.isOn() ? access.authenticator().tokenKey() : keys.readIfPresent();
         if (key == null) {
             ClusterKey.logAbsence(logMembers.self());
             return null;

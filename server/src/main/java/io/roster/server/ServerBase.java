@@ -50,7 +50,7 @@ record ServerBase(
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
         AccessControl access = resources.add(openAccess(config, tls != null, files));
-        if (config.isOn(Setting.NACOS_TOKENS) && !access.acceptTokensOfNacos()) {
+        if (config.isOn(Setting.NACOS_TOKENS) && !access.authenticator().acceptTokensOfNacos()) {
             throw new ConfigException(
                     Setting.NACOS_TOKENS.key()
                             + ": the token-key is a public example, with which anyone can log in (expected: a secret key, in Nacos, too)");

@@ -9,58 +9,45 @@ import io.roster.server.security.audit.AuditKind;
 import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates and authorizes every call. When authentication is off, it permits everything. It records refused calls
- * and the changes of operators in the audit log. Thread: any.
+ * Authorizes every call, and holds the other parts of security. When authentication is off, it permits everything. It
+ * records refused calls and the changes of operators in the audit log. Thread: any.
  */
 public final class AccessControl implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
     private final AuditLog audit = new AuditLog();
-    private final @Nullable UsersFile file;
-    private final @Nullable LoginTokens tokens;
+    private final KnownUsers users = new KnownUsers();
     private final @Nullable LoginService logins;
     private final @Nullable SingleSignOn signOn;
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final OpenCalls openCalls = new OpenCalls(this::standing);
-    private final LongSupplier wallMs;
-
-    /** What the users file contains. Guarded by this object's lock. */
-    private UserDirectory ofFile = new UserDirectory();
-
-    /** The users file and the durable accounts. Written with this object's lock. */
-    private volatile UserDirectory directory = new UserDirectory();
-
-    private volatile AccountStore accounts = AccountStore.NONE;
+    private final Authenticator authenticator;
+    private final OpenCalls openCalls;
 
     /** Null if authentication is off. Set once, before other threads use this object. */
     private @Nullable AccountEditor editor;
 
-    private AccessControl(
-            @Nullable UsersFile file, @Nullable LoginTokens tokens, LongSupplier nowMs, LongSupplier wallMs) {
-        this.wallMs = wallMs;
-        this.file = file;
-        this.tokens = tokens;
-        this.logins = tokens == null ? null : new LoginService(() -> directory, tokens, audit, nowMs);
-        this.signOn = tokens == null ? null : new SingleSignOn(() -> directory, tokens, audit, nowMs);
+    private AccessControl(@Nullable LoginTokens tokens, LongSupplier nowMs, LongSupplier wallMs) {
+        this.logins = tokens == null ? null : new LoginService(users::directory, tokens, audit, nowMs);
+        this.signOn = tokens == null ? null : new SingleSignOn(users::directory, tokens, audit, nowMs);
+        this.authenticator = new Authenticator(users, tokens, () -> signOn().issuers(), audit, wallMs);
+        this.openCalls = new OpenCalls(authenticator::standing);
+        // First, so that the stream of a revoked caller ends as unauthenticated.
+        users.onChange(openCalls::endRevoked);
     }
 
     /** Access control without authentication: every caller may do everything. */
     public static AccessControl off() {
-        return new AccessControl(null, null, () -> 0, () -> 0);
+        return new AccessControl(null, () -> 0, () -> 0);
     }
 
     /**
@@ -83,91 +70,50 @@ public final class AccessControl implements AutoCloseable {
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(users));
         byte[] key = keys.readOrCreate(new UsersFile(users).tokenKey());
         LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, wallMs);
-        AccessControl access = new AccessControl(new UsersFile(users), tokens, nowMs, wallMs);
-        access.read();
-        UsersEditor file = new UsersEditor(users, access::read);
+        AccessControl access = new AccessControl(tokens, nowMs, wallMs);
+        UsersFile content = new UsersFile(users);
+        access.read(content);
+        UsersEditor file = new UsersEditor(users, () -> access.read(content));
         watch.watch(before, () -> {
             file.reload();
             access.audit.changedByServer("ReloadUsers", "the users file", List.of());
         });
         watch.onEachCheck(() -> access.signOn().issuers().refreshKeys());
         access.editor = new AccountEditor(
-                file, Objects.requireNonNull(access.logins), () -> access.directory, () -> access.accounts);
+                file, Objects.requireNonNull(access.logins), access.users::directory, access.users::store);
         return access;
     }
 
-    private void read() throws UnusableFileException {
-        UserDirectory next = Objects.requireNonNull(file).read();
-        log.info("loaded {} users, tokens and certificates", next.size());
-        synchronized (this) {
-            ofFile = next;
-        }
-        update();
+    private void read(UsersFile file) throws UnusableFileException {
+        UserDirectory next = file.read();
+        users.use(next);
         signOn().use(next.issuers());
-    }
-
-    /** The users file or the durable accounts have changed. */
-    private void update() {
-        synchronized (this) {
-            UserDirectory next = ofFile.with(accounts.accounts());
-            directory
-                    .passwordsChangedIn(next)
-                    .forEach(user -> log.info("a password was changed. {}", LoginRevoker.afterPasswordChange(user)));
-            directory = next;
-        }
-        // First, so that the stream of a revoked caller ends as unauthenticated.
-        openCalls.endRevoked();
-        listeners.forEach(Runnable::run);
     }
 
     /** Accepts the durable accounts beside those of the users file. Has no effect if authentication is off. */
     public void use(AccountStore durable) {
         if (isOn()) {
-            accounts = durable;
-            durable.onChange(this::update);
-            update();
+            users.use(durable);
         }
     }
 
     /** Adds a task that runs when permissions may have changed. It runs on any thread and must not block. */
     public void onChange(Runnable task) {
-        listeners.add(task);
+        users.onChange(task);
     }
 
     /** Whether callers must authenticate. */
     public boolean isOn() {
-        return tokens != null;
+        return authenticator.isOn();
+    }
+
+    public Authenticator authenticator() {
+        return authenticator;
     }
 
     /** The SHA-256 of the users file that is in force; empty if authentication is off. */
     public String usersDigest() {
-        return directory.fileDigest();
-    }
-
-    /** The key that signs the login tokens of this server; empty if authentication is off. Anyone who has it can create tokens. */
-    public byte[] tokenKey() {
-        return tokens == null ? new byte[0] : tokens.key();
-    }
-
-    /**
-     * Accepts the login tokens of another server of the cluster from now on.
-     *
-     * @param key the {@link #tokenKey} of that server; ignored if it is empty
-     */
-    public void acceptTokensOf(String server, byte[] key) {
-        if (tokens != null && key.length > 0) {
-            tokens.accept(server, key);
-        }
-    }
-
-    /** See {@link LoginTokens#acceptNacos}. Has no effect if authentication is off. */
-    public boolean acceptTokensOfNacos() {
-        return tokens == null || tokens.acceptNacos();
-    }
-
-    /** Whether this server accepts the signature and the form of a login token. Its user is not checked. */
-    public boolean acceptsSignatureOf(String token) {
-        return tokens == null || tokens.isAccepted(token);
+        return users.directory().fileDigest();
     }
 
     /** The identity providers that fail. Only the log has their addresses and errors. */
@@ -180,20 +126,13 @@ public final class AccessControl implements AutoCloseable {
 
     /** Whether a caller is a user of the LDAP directory. */
     public boolean isFromLdap(Caller caller) {
-        LdapProvider ldap = directory.ldap();
+        LdapProvider ldap = users.directory().ldap();
         return ldap != null && caller.principal().name().startsWith(ldap.name() + '#');
     }
 
     /** How many calls were refused since the start. */
     public long refusals() {
         return audit.refusals();
-    }
-
-    /** Refuses the login tokens of a server that has left the cluster. */
-    public void refuseTokensOf(String server) {
-        if (tokens != null) {
-            tokens.refuse(server);
-        }
     }
 
     /** The service that checks passwords; null if authentication is off. */
@@ -210,49 +149,6 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Finds the principal of a login token, an API token or an issuer's JWT.
-     *
-     * @throws RegistryException UNAUTHENTICATED if the token is unknown or has expired; see also
-     *     {@link Issuers#authenticate}
-     */
-    public Principal authenticateToken(String token) {
-        if (tokens == null) {
-            return Principal.UNRESTRICTED;
-        }
-        UserDirectory known = directory;
-        Principal foreign = signOn().issuers().authenticate(token, known);
-        if (foreign != null) {
-            return foreign;
-        }
-        if (token.length() > LoginTokens.MAX_LENGTH) {
-            throw LoginTokens.invalid();
-        }
-        if (!token.startsWith(ApiToken.PREFIX)) {
-            return tokens.verify(token, known);
-        }
-        String sha256 = new ApiToken(token).sha256();
-        Principal principal = known.byTokenDigest(sha256);
-        if (principal == null) {
-            throw LoginTokens.invalid();
-        }
-        return principal.provenBy(new Credential.Token(sha256));
-    }
-
-    /** The principal of a login token that has expired or is of a former password; null for any other token. */
-    public @Nullable Principal outdatedLogin(String token) {
-        return tokens == null || token.length() > LoginTokens.MAX_LENGTH || token.startsWith(ApiToken.PREFIX)
-                ? null
-                : tokens.outdated(token, directory);
-    }
-
-    /** The principal of a trusted client certificate; null if the users file does not contain its subject. */
-    public @Nullable Principal authenticateCertificate(X509Certificate certificate) {
-        X500Principal subject = certificate.getSubjectX500Principal();
-        Principal principal = directory.bySubject(subject);
-        return principal == null ? null : principal.provenBy(new Credential.Certificate(subject));
-    }
-
-    /**
      * The caller of a request.
      *
      * @param principal null if the request has no credentials
@@ -261,49 +157,6 @@ public final class AccessControl implements AutoCloseable {
     public Caller caller(@Nullable Principal principal, String from) {
         Principal known = isOn() ? principal : Principal.UNRESTRICTED;
         return new Caller(known == null ? Principal.ANONYMOUS : known, from);
-    }
-
-    /** What the credential of a caller is worth now. An anonymous caller counts as revoked. */
-    public Standing standing(Caller caller) {
-        UserDirectory known = directory;
-        return isOn() ? standing(caller.principal(), known.current(caller.principal()), known) : Standing.CURRENT;
-    }
-
-    /** @param present the same principal in the directory; null if it was removed */
-    private Standing standing(Principal proven, @Nullable Principal present, UserDirectory known) {
-        return present == null
-                ? Standing.REVOKED
-                : proven.credential().standing(proven.name(), known, signOn().issuers(), wallMs.getAsLong());
-    }
-
-    /** The principal with its present grants; they may have changed since the caller was authenticated. */
-    private Principal current(Caller caller) {
-        if (!isOn()) {
-            return Principal.UNRESTRICTED;
-        }
-        UserDirectory known = directory;
-        Principal present = known.current(caller.principal());
-        return present == null || standing(caller.principal(), present, known) == Standing.REVOKED
-                ? Principal.ANONYMOUS
-                : present;
-    }
-
-    /**
-     * Checks that a caller may get decrypted content now. May wait for the durable data, so not on an event loop.
-     *
-     * @throws RegistryException UNAUTHENTICATED unless its credential is current
-     */
-    public void requireCurrent(Caller caller) {
-        // A member that catches up can show a new secret before it has reported the revocation that came first.
-        if (!accounts.accounts().equals(directory.durable())) {
-            update();
-        }
-        Standing standing = standing(caller);
-        if (standing != Standing.CURRENT) {
-            throw standing.isOutdated()
-                    ? RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.LOGIN_OUTDATED.of())
-                    : OpenCalls.revoked();
-        }
     }
 
     /** Where each stream and waiting poll must be added, so that a revocation ends it. */
@@ -316,7 +169,7 @@ public final class AccessControl implements AutoCloseable {
         if (!isOn()) {
             throw RegistryException.precondition(ErrorText.NO_AUTHENTICATION.of());
         }
-        return new LoginRevoker(() -> directory, () -> accounts);
+        return new LoginRevoker(users::directory, users::store);
     }
 
     /**
@@ -326,7 +179,7 @@ public final class AccessControl implements AutoCloseable {
      * @throws RegistryException PERMISSION_DENIED, or UNAUTHENTICATED if the caller is unknown
      */
     public void authorize(Caller caller, Role role, ServiceName service, String action) {
-        if (!current(caller).may(role, service)) {
+        if (!authenticator.current(caller).may(role, service)) {
             throw refused(caller, role, action, service.toString());
         }
     }
@@ -345,14 +198,15 @@ public final class AccessControl implements AutoCloseable {
 
     /** Checks that a caller has a role on some configurations of a namespace, before a long request is read. */
     public void authorizeSomeConfig(Caller caller, Role role, String namespace, String action) {
-        if (current(caller).grants().stream().noneMatch(grant -> grant.coversSomeConfig(role, namespace))) {
+        if (authenticator.current(caller).grants().stream()
+                .noneMatch(grant -> grant.coversSomeConfig(role, namespace))) {
             throw refused(caller, role, action, "the configurations of " + namespace);
         }
     }
 
     /** Whether a caller has a role on a configuration; see {@link #authorizeConfig}. */
     public boolean mayConfig(Caller caller, Role role, String namespace, String name) {
-        return current(caller).mayConfig(role, namespace, name);
+        return authenticator.current(caller).mayConfig(role, namespace, name);
     }
 
     /**
@@ -361,7 +215,7 @@ public final class AccessControl implements AutoCloseable {
      * @throws RegistryException as {@link #authorize}
      */
     public void authorizeAll(Caller caller, Role role, String action) {
-        if (!current(caller).mayEverywhere(role)) {
+        if (!authenticator.current(caller).mayEverywhere(role)) {
             throw refused(caller, role, action, "the server");
         }
     }
@@ -372,7 +226,7 @@ public final class AccessControl implements AutoCloseable {
      * @throws RegistryException as {@link #authorize}
      */
     public void authorizeAny(Caller caller, Role role, String action) {
-        if (!current(caller).maySomewhere(role)) {
+        if (!authenticator.current(caller).maySomewhere(role)) {
             throw refused(caller, role, action, "any service");
         }
     }
@@ -394,23 +248,13 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private RegistryException refused(Caller caller, Role role, String action, String on) {
-        boolean isKnown = !current(caller).equals(Principal.ANONYMOUS);
+        boolean isKnown = !authenticator.current(caller).equals(Principal.ANONYMOUS);
         String reason = isKnown
                 ? caller.principal().name() + " may not " + role + " on " + on
                 : "the caller is not authenticated (expected: a token, a login or a certificate)";
         audit.refused(caller, action, on, reason);
         return RegistryException.of(
                 isKnown ? RegistryException.Code.PERMISSION_DENIED : RegistryException.Code.UNAUTHENTICATED, reason);
-    }
-
-    /** Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. */
-    public Principal authenticateToken(String token, String from, String action) {
-        try {
-            return authenticateToken(token);
-        } catch (RegistryException refusal) {
-            audit.refused(refusal.callerOr(Principal.ANONYMOUS.name()), from, action, "the server", refusal.text());
-            throw refusal;
-        }
     }
 
     /**
@@ -444,8 +288,8 @@ public final class AccessControl implements AutoCloseable {
         if (name.contains("#")) {
             throw RegistryException.invalid("user", name, "a local name; the grants of others depend on their login");
         }
-        Principal known = directory.find(name);
-        if (known == null && current(caller).mayEverywhere(Role.OPERATE)) {
+        Principal known = users.directory().find(name);
+        if (known == null && authenticator.current(caller).mayEverywhere(Role.OPERATE)) {
             throw RegistryException.notFound(ErrorText.NO_SUCH_USER.of(name));
         }
         return known != null && known.may(role, service);
@@ -465,7 +309,7 @@ public final class AccessControl implements AutoCloseable {
 
     /** All users, tokens and certificates, sorted by name; empty if authentication is off. */
     public List<PrincipalView> principals() {
-        return directory.views();
+        return users.directory().views();
     }
 
     public AuditLog audit() {
@@ -474,12 +318,12 @@ public final class AccessControl implements AutoCloseable {
 
     /** What a caller may do now. */
     public List<Grant> grants(Caller caller) {
-        return current(caller).grants();
+        return authenticator.current(caller).grants();
     }
 
     /** Whether a caller has any role in a namespace. */
     public boolean maySee(Caller caller, String namespace) {
-        return current(caller).maySee(namespace);
+        return authenticator.current(caller).maySee(namespace);
     }
 
     /**
@@ -494,7 +338,7 @@ public final class AccessControl implements AutoCloseable {
     /** Records a logout, before the login ends. An invalid token has no login to end, and is ignored. */
     public void auditLogout(String token, String from) {
         try {
-            auditAccess(new Caller(authenticateToken(token), from), "logout", "server", "OK");
+            auditAccess(new Caller(authenticator.authenticateToken(token), from), "logout", "server", "OK");
         } catch (RegistryException invalid) {
             log.debug("a logout from {} has no valid token", from);
         }
@@ -515,6 +359,6 @@ public final class AccessControl implements AutoCloseable {
 
     /** Tests whether a caller has a role for a service. Each test uses the present permissions. */
     public Predicate<ServiceName> permitted(Caller caller, Role role) {
-        return isOn() ? service -> current(caller).may(role, service) : service -> true;
+        return isOn() ? service -> authenticator.current(caller).may(role, service) : service -> true;
     }
 }

@@ -79,7 +79,7 @@ class AccessControlTest {
         ApiToken token = ApiToken.random();
         users.token(token, "shop", "write public ord", "read staging");
         AccessControl access = open();
-        Caller shop = access.caller(access.authenticateToken(token.secret()), HOST);
+        Caller shop = access.caller(access.authenticator().authenticateToken(token.secret()), HOST);
         access.authorize(shop, Role.WRITE, ORDERS, "test");
         access.authorize(shop, Role.READ, ORDERS, "test");
         access.authorize(shop, Role.READ, STAGING, "test");
@@ -103,7 +103,8 @@ class AccessControlTest {
         assertThat(login.lifetimeMs()).isEqualTo(2_000);
         assertThat(login.isOperator()).isTrue();
         assertThat(login.toString()).doesNotContain(login.token());
-        assertThat(access.authenticateToken(login.token()).name()).isEqualTo("deployer");
+        assertThat(access.authenticator().authenticateToken(login.token()).name())
+                .isEqualTo("deployer");
     }
 
     @Test
@@ -129,9 +130,11 @@ class AccessControlTest {
                 "x".repeat(100_000),
                 ApiToken.random().secret(),
                 ApiToken.PREFIX)) {
-            refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(wrong));
+            refused(
+                    RegistryException.Code.UNAUTHENTICATED,
+                    () -> access.authenticator().authenticateToken(wrong));
         }
-        assertThat(access.authenticateToken(token).name()).isEqualTo("deployer");
+        assertThat(access.authenticator().authenticateToken(token).name()).isEqualTo("deployer");
     }
 
     @Test
@@ -140,14 +143,18 @@ class AccessControlTest {
         AccessControl access = open();
         String deployers = login(access, "deployer", "secret").token();
         String developers = login(access, "developer", "secret").token();
-        assertThat(access.authenticateToken(deployers).name()).isEqualTo("deployer");
-        assertThat(access.authenticateToken(developers).name()).isEqualTo("developer");
+        assertThat(access.authenticator().authenticateToken(deployers).name()).isEqualTo("deployer");
+        assertThat(access.authenticator().authenticateToken(developers).name()).isEqualTo("developer");
         new UsersText()
                 .user("developer", Passwords.hash("other"), List.of("read *"))
                 .in(folder.resolve("users.json"));
         FileWatching.at(watch);
-        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(deployers));
-        refused(RegistryException.Code.UNAUTHENTICATED, () -> access.authenticateToken(developers));
+        refused(
+                RegistryException.Code.UNAUTHENTICATED,
+                () -> access.authenticator().authenticateToken(deployers));
+        refused(
+                RegistryException.Code.UNAUTHENTICATED,
+                () -> access.authenticator().authenticateToken(developers));
         assertThat(login(access, "developer", "other").principal().name()).isEqualTo("developer");
     }
 
@@ -156,7 +163,7 @@ class AccessControlTest {
         ApiToken token = ApiToken.random();
         users.token(token, "shop", "write *");
         AccessControl access = open();
-        Caller shop = access.caller(access.authenticateToken(token.secret()), HOST);
+        Caller shop = access.caller(access.authenticator().authenticateToken(token.secret()), HOST);
         access.authorize(shop, Role.WRITE, ORDERS, "test");
         new UsersText().token(token, "shop", "read *").in(folder.resolve("users.json"));
         FileWatching.at(watch);
@@ -174,10 +181,12 @@ class AccessControlTest {
         AccessControl access = open();
         Files.writeString(folder.resolve("users.json"), "{\"users\":[{\"name\":\"x\"}]}");
         FileWatching.at(watch);
-        assertThat(access.authenticateToken(token.secret()).name()).isEqualTo("shop");
+        assertThat(access.authenticator().authenticateToken(token.secret()).name())
+                .isEqualTo("shop");
         Files.delete(folder.resolve("users.json"));
         FileWatching.at(watch);
-        assertThat(access.authenticateToken(token.secret()).name()).isEqualTo("shop");
+        assertThat(access.authenticator().authenticateToken(token.secret()).name())
+                .isEqualTo("shop");
     }
 
     @ParameterizedTest

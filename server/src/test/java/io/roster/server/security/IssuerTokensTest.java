@@ -66,8 +66,8 @@ class IssuerTokensTest {
 
     @Test
     void anApplicationHasTheGrantsOfAllMatchingRules() throws Exception {
-        Principal orders =
-                access.authenticateToken(token(claims().claim("kubernetes.io", Map.of("namespace", "tools"))));
+        Principal orders = access.authenticator()
+                .authenticateToken(token(claims().claim("kubernetes.io", Map.of("namespace", "tools"))));
 
         assertThat(orders.name()).isEqualTo("k8s#" + ORDERS);
         assertThat(orders.grants())
@@ -92,7 +92,7 @@ class IssuerTokensTest {
     void aCachedTokenExpires() throws Exception {
         String token = token(claims().claim("exp", Instant.now().getEpochSecond() - 29));
 
-        eventually(() -> catchThrowable(() -> access.authenticateToken(token)) != null);
+        eventually(() -> catchThrowable(() -> access.authenticator().authenticateToken(token)) != null);
         assertRejected(token, UNAUTHENTICATED, "has not expired");
     }
 
@@ -116,7 +116,8 @@ class IssuerTokensTest {
         JWTClaimsSet.Builder job = claims().subject("job").claim("email", "ci@example.com");
 
         assertRejected(token(job), PERMISSION_DENIED, "email is missing or not verified");
-        assertThat(access.authenticateToken(token(job.claim("email_verified", true)))
+        assertThat(access.authenticator()
+                        .authenticateToken(token(job.claim("email_verified", true)))
                         .name())
                 .isEqualTo("k8s#job");
     }
@@ -127,13 +128,13 @@ class IssuerTokensTest {
         String next = token(claims(), NEXT_KEY);
         writeKeys("{");
         assertThat(access.problems()).singleElement().asString().contains("issuer k8s");
-        assertThat(access.authenticateToken(old).isForeign()).isTrue();
+        assertThat(access.authenticator().authenticateToken(old).isForeign()).isTrue();
         assertRejected(next, UNAVAILABLE, "try again");
 
         writeKeys(new JWKSet(NEXT_KEY).toString());
         assertThat(access.problems()).isEmpty();
 
-        assertThat(access.authenticateToken(next).isForeign()).isTrue();
+        assertThat(access.authenticator().authenticateToken(next).isForeign()).isTrue();
         assertRejected(old, UNAVAILABLE, "try again");
         users.checkFiles();
         assertRejected(old, UNAUTHENTICATED, "kid: first");
@@ -142,7 +143,7 @@ class IssuerTokensTest {
     @Test
     void anOpenStreamFollowsItsRule() throws Exception {
         String token = token(claims());
-        Caller stream = access.caller(access.authenticateToken(token), "127.0.0.1:1");
+        Caller stream = access.caller(access.authenticator().authenticateToken(token), "127.0.0.1:1");
 
         users.becomes(USERS.replace("write", "read"));
         assertThat(access.grants(stream)).containsExactly(new Grant(Role.READ, "prod", ""));
@@ -157,7 +158,7 @@ class IssuerTokensTest {
 
     @Test
     void aForeignLoginSurvivesARestartAndIsRenewedForTwelveHours() throws Exception {
-        Principal principal = access.authenticateToken(token(claims()));
+        Principal principal = access.authenticator().authenticateToken(token(claims()));
         UserDirectory directory = new UsersFile(folder.resolve("users.json")).read();
         String renewed = tokensAt(11).renew(tokensAt(0).issue(directory.loggedIn(principal)), directory);
 
@@ -172,7 +173,8 @@ class IssuerTokensTest {
     @Test
     void issuersSurviveARewriteOfTheFile() throws Exception {
         access.editor().createToken("backup", List.of()).join();
-        assertThat(access.authenticateToken(token(claims())).isForeign()).isTrue();
+        assertThat(access.authenticator().authenticateToken(token(claims())).isForeign())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -205,7 +207,7 @@ class IssuerTokensTest {
     }
 
     private void assertRejected(String token, RegistryException.Code code, String reason) {
-        assertThatThrownBy(() -> access.authenticateToken(token))
+        assertThatThrownBy(() -> access.authenticator().authenticateToken(token))
                 .hasMessageContaining(reason)
                 .isInstanceOfSatisfying(
                         RegistryException.class,

@@ -71,7 +71,7 @@ class PasswordChangeTest {
 
     @Test
     void aCallerWithoutAPasswordIsDeniedAtOnce() {
-        Caller robot = access.caller(access.authenticateToken(TOKEN.secret()), HOST);
+        Caller robot = access.caller(access.authenticator().authenticateToken(TOKEN.secret()), HOST);
 
         assertThatThrownBy(() -> {
                     var unused = setOwn(robot, "x");

@@ -125,7 +125,7 @@ class ProviderFaultsTest {
         eventually(() -> assertThat(keyFetches).hasValue(2));
         eventually(() -> assertRejected(token("unknown"), "keys cannot be loaded"));
         access.editor().createToken("backup", List.of()).join();
-        assertThat(access.authenticateToken(token).name()).isEqualTo("company#orders");
+        assertThat(access.authenticator().authenticateToken(token).name()).isEqualTo("company#orders");
 
         keys = new JWKSet().toString();
         nowMs.addAndGet(5_000);
@@ -184,7 +184,7 @@ class ProviderFaultsTest {
     private String startAndAwaitKeys() throws Exception {
         provider.start();
         String token = token("first");
-        eventually(() -> access.authenticateToken(token));
+        eventually(() -> access.authenticator().authenticateToken(token));
         return token;
     }
 
@@ -196,7 +196,8 @@ class ProviderFaultsTest {
     }
 
     private void assertRejected(String token, String reason) {
-        assertThatThrownBy(() -> access.authenticateToken(token)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> access.authenticator().authenticateToken(token))
+                .hasMessageContaining(reason);
     }
 
     private String token(String keyId) throws Exception {

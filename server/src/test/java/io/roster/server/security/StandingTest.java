@@ -92,7 +92,7 @@ class StandingTest {
         List<RegistryException> ends = new ArrayList<>();
         List<Caller> callers = List.of(caller(logIn("ann")), caller(jwt("pod", 0)));
         callers.forEach(caller -> access.openCalls().add(caller, ends::add));
-        callers.forEach(access::requireCurrent);
+        callers.forEach(access.authenticator()::requireCurrent);
 
         wallMs += TimeUnit.DAYS.toMillis(400);
         access.revoker().revokeUser("bob").join();
@@ -101,9 +101,10 @@ class StandingTest {
         assertThat(access.openCalls().count()).containsExactly(Standing.EXPIRED, Standing.EXPIRED);
         for (Caller caller : callers) {
             assertThat(access.grants(caller)).hasSize(1);
-            assertThatThrownBy(() -> access.requireCurrent(caller)).hasMessageContaining("a secret is withheld");
+            assertThatThrownBy(() -> access.authenticator().requireCurrent(caller))
+                    .hasMessageContaining("a secret is withheld");
         }
-        access.requireCurrent(caller(logIn("ann")));
+        access.authenticator().requireCurrent(caller(logIn("ann")));
     }
 
     @Test
@@ -115,11 +116,11 @@ class StandingTest {
 
         access.revoker().revokeUser("ann").join();
 
-        assertThat(access.standing(expired)).isEqualTo(Standing.REVOKED);
+        assertThat(access.authenticator().standing(expired)).isEqualTo(Standing.REVOKED);
         assertThat(access.grants(expired)).isEmpty();
         assertThatThrownBy(() -> caller(ahead)).hasMessageContaining("was revoked");
         assertThatThrownBy(() -> logins().renew(ahead)).hasMessageContaining("was revoked");
-        assertThat(access.standing(caller(logIn("ann")))).isEqualTo(Standing.CURRENT);
+        assertThat(access.authenticator().standing(caller(logIn("ann")))).isEqualTo(Standing.CURRENT);
     }
 
     @Test
@@ -139,7 +140,7 @@ class StandingTest {
         access.revoker().revokeUser("bob").join();
         access.revoker().revokeProvider("k8s").join();
 
-        assertThat(access.standing(caller(before))).isEqualTo(Standing.CURRENT);
+        assertThat(access.authenticator().standing(caller(before))).isEqualTo(Standing.CURRENT);
         assertThat(SignedJWT.parse(logIn("ann")).getJWTClaimsSet().getClaims())
                 .containsOnlyKeys("iss", "sub", "iat", "exp", "jti", "pwd", "auth_time");
     }
@@ -154,8 +155,8 @@ class StandingTest {
 
         assertThatThrownBy(() -> caller(old)).hasMessageContaining("issued after the logins of k8s#pod were revoked");
         assertThatThrownBy(() -> caller(jwt("pod", null))).hasMessageContaining("iat: missing");
-        assertThat(access.standing(caller(jwt("pod", 5)))).isEqualTo(Standing.CURRENT);
-        assertThat(access.standing(other)).isEqualTo(Standing.CURRENT);
+        assertThat(access.authenticator().standing(caller(jwt("pod", 5)))).isEqualTo(Standing.CURRENT);
+        assertThat(access.authenticator().standing(other)).isEqualTo(Standing.CURRENT);
 
         access.revoker().revokeProvider("k8s").join();
 
@@ -163,7 +164,7 @@ class StandingTest {
                 .extracting(Revocation::name)
                 .containsExactly("k8s#");
         assertThatThrownBy(() -> caller(old)).hasMessageContaining("were revoked");
-        assertThat(access.standing(other)).isEqualTo(Standing.REVOKED);
+        assertThat(access.authenticator().standing(other)).isEqualTo(Standing.REVOKED);
     }
 
     @Test
@@ -172,7 +173,7 @@ class StandingTest {
         store.onChange(() -> {});
         access.revoker().revokeUser("ann").join();
 
-        assertThatThrownBy(() -> access.requireCurrent(caller)).hasMessageContaining("was revoked");
+        assertThatThrownBy(() -> access.authenticator().requireCurrent(caller)).hasMessageContaining("was revoked");
     }
 
     @Test
@@ -210,7 +211,7 @@ class StandingTest {
     }
 
     private Caller caller(String token) {
-        return access.caller(access.authenticateToken(token), "127.0.0.1:1");
+        return access.caller(access.authenticator().authenticateToken(token), "127.0.0.1:1");
     }
 
     /** @param issuedS from now on; null for a token that does not say */

@@ -64,7 +64,8 @@ class UsersEditorTest {
         ApiToken token = access.editor()
                 .createToken("prometheus", List.of(new Grant(Role.READ, "*", "")))
                 .join();
-        assertThat(access.authenticateToken(token.secret()).name()).isEqualTo("prometheus");
+        assertThat(access.authenticator().authenticateToken(token.secret()).name())
+                .isEqualTo("prometheus");
         assertThat(access.principals())
                 .extracting(PrincipalView::name, PrincipalView::kind)
                 .containsExactly(
@@ -72,7 +73,8 @@ class UsersEditorTest {
                         org.assertj.core.api.Assertions.tuple("prometheus", PrincipalView.Kind.TOKEN),
                         org.assertj.core.api.Assertions.tuple("robot", PrincipalView.Kind.TOKEN));
         access.editor().deleteToken("prometheus").join();
-        assertThatThrownBy(() -> access.authenticateToken(token.secret())).isInstanceOf(RegistryException.class);
+        assertThatThrownBy(() -> access.authenticator().authenticateToken(token.secret()))
+                .isInstanceOf(RegistryException.class);
         assertThatThrownBy(() -> access.editor().deleteToken("prometheus").join())
                 .hasMessageContaining("does not exist");
     }

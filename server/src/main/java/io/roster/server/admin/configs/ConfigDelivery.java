@@ -109,7 +109,7 @@ public final class ConfigDelivery {
         ConfigKey stored = Objects.requireNonNull(wanted.entry()).key();
         if (!decryptsFor(caller, wanted.entry()) || wanted.md5().equals(decrypted.md5(stored, version))) {
             // A caller that was revoked since its authorization has no grants, and must not get the ciphertext.
-            return access.standing(caller) == Standing.REVOKED
+            return access.authenticator().standing(caller) == Standing.REVOKED
                     ? CompletableFuture.failedFuture(OpenCalls.revoked())
                     : configs.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
         }
@@ -125,7 +125,7 @@ public final class ConfigDelivery {
     private DeliveredContent decrypt(Caller caller, ConfigKey stored, ConfigVersion version) {
         DeliveredContent content = decrypted.read(stored, version);
         if (content.holdsSecrets()) {
-            access.requireCurrent(caller);
+            access.authenticator().requireCurrent(caller);
         }
         return content;
     }
@@ -152,7 +152,7 @@ public final class ConfigDelivery {
         ConfigVersion version = wanted.version();
         return entry != null
                 && version != null
-                && access.standing(caller).isOutdated()
+                && access.authenticator().standing(caller).isOutdated()
                 && decryptsFor(caller, entry)
                 && !wanted.md5().equals(decrypted.md5(entry.key(), version));
     }

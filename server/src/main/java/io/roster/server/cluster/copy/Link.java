@@ -162,7 +162,9 @@ final class Link {
         reports.use(calls.first());
 
         if (!isLeaving) {
-            context.access().acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
+            context.access()
+                    .authenticator()
+                    .acceptTokensOf(member.name(), start.getTokenKey().toByteArray());
         }
         changedMs = loop.nowMs();
         for (int part = 1; part < start.getParts(); part++) {
@@ -349,9 +351,10 @@ final class Link {
     void leaving(boolean isNowLeaving) {
         isLeaving = isNowLeaving;
         if (isLeaving) {
-            context.access().refuseTokensOf(member.name());
+            context.access().authenticator().refuseTokensOf(member.name());
         } else {
             context.access()
+                    .authenticator()
                     .acceptTokensOf(member.name(), runs.known().getTokenKey().toByteArray());
         }
         connect();

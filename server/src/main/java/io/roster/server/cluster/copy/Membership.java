@@ -105,7 +105,7 @@ public final class Membership {
                 registry,
                 feeds.all(),
                 () -> start.toBuilder()
-                        .setTokenKey(ByteString.copyFrom(access.tokenKey()))
+                        .setTokenKey(ByteString.copyFrom(access.authenticator().tokenKey()))
                         .build(),
                 nodeName -> view.owner(nodeName),
                 member -> links().onFollower(member),

@@ -434,7 +434,9 @@ final class Survey {
         if ((!result.getLogin() && clients.token().isEmpty()) || !own.access().isOn()) {
             return;
         }
-        if (result.getLogin() && !clients.token().isEmpty() && !own.access().acceptsSignatureOf(clients.token())) {
+        if (result.getLogin()
+                && !clients.token().isEmpty()
+                && !own.access().authenticator().acceptsSignatureOf(clients.token())) {
             add(Kind.KIND_DIFFERENCE, MigrationText.LOGIN_TOKENS.of(), MigrationText.SOURCE_TOKENS_REJECTED.of());
         }
         try {

@@ -61,11 +61,13 @@ record AuthInterceptor(AccessControl access, Permission permission, Set<String> 
         String token = Credentials.bearer(headers.get(AUTHORIZATION));
         if (token == null) {
             X509Certificate certificate = Connections.certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            return certificate == null ? null : access.authenticateCertificate(certificate);
+            return certificate == null ? null : access.authenticator().authenticateCertificate(certificate);
         }
-        Principal outdated = ofOpenStreams.contains(method) ? access.outdatedLogin(token) : null;
+        Principal outdated =
+                ofOpenStreams.contains(method) ? access.authenticator().outdatedLogin(token) : null;
         return outdated != null
                 ? outdated
-                : access.authenticateToken(token, PeerAddress.of(call).address(), method);
+                : access.authenticator()
+                        .authenticateToken(token, PeerAddress.of(call).address(), method);
     }
 }

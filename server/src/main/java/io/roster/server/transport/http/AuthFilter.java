@@ -31,7 +31,7 @@ record AuthFilter(AccessControl access) {
             return ofCertificate(exchange) != null;
         }
         try {
-            Principal unused = access.authenticateToken(token);
+            Principal unused = access.authenticator().authenticateToken(token);
             return true;
         } catch (RegistryException invalid) {
             return false;
@@ -105,11 +105,11 @@ record AuthFilter(AccessControl access) {
 
     private @Nullable Principal ofCertificate(Exchange exchange) {
         X509Certificate certificate = Connections.certificate(exchange.channel());
-        return certificate == null ? null : access.authenticateCertificate(certificate);
+        return certificate == null ? null : access.authenticator().authenticateCertificate(certificate);
     }
 
     private Principal authenticateToken(Exchange exchange, String token) {
-        return access.authenticateToken(token, exchange.from(), exchange.action());
+        return access.authenticator().authenticateToken(token, exchange.from(), exchange.action());
     }
 
     private void proceed(Exchange exchange, Router.Route route, @Nullable Principal principal) {

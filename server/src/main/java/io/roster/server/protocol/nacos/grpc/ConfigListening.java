@@ -221,7 +221,7 @@ final class ConfigListening implements ListeningClients.Waiter {
      * @throws RegistryException UNAUTHENTICATED if it names another one
      */
     void requireListened(Caller sender, Stream<@Nullable ConfigKey> named) {
-        Standing standing = context.shared().access().standing(sender);
+        Standing standing = context.shared().access().authenticator().standing(sender);
         if (standing.isOutdated() && !named.allMatch(key -> key == null || listeners.containsKey(key))) {
             throw RegistryException.of(
                     RegistryException.Code.UNAUTHENTICATED,
@@ -235,7 +235,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     /** The client has a new token, so it can read the secrets that were withheld. */
     void onNewLogin() {
-        if (context.shared().access().standing(caller).isOutdated()) {
+        if (context.shared().access().authenticator().standing(caller).isOutdated()) {
             onSecretsChanged();
         }
     }

@@ -145,7 +145,7 @@ final class RequestDispatcher {
         String token = request.accessToken();
         Caller earlier =
                 OF_LISTENERS.contains(request.type()) ? session.logins().acceptedBefore(token) : null;
-        if (earlier != null && access.standing(earlier).isOutdated()) {
+        if (earlier != null && access.authenticator().standing(earlier).isOutdated()) {
             return earlier;
         }
         String from = connection.peer().address();
@@ -153,7 +153,7 @@ final class RequestDispatcher {
         try {
             caller = token.isEmpty()
                     ? CallerAttributes.of(access, call)
-                    : access.caller(access.authenticateToken(token, from, request.type()), from);
+                    : access.caller(access.authenticator().authenticateToken(token, from, request.type()), from);
         } catch (RegistryException invalidToken) {
             if (REPEATED.contains(request.type())) {
                 session.onRefused(token);

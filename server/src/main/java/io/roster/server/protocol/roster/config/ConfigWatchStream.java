@@ -459,7 +459,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private Standing standing() {
-        return context.shared().access().standing(caller);
+        return context.shared().access().authenticator().standing(caller);
     }
 
     private CompletableFuture<Configuration> read(ConfigKey key, ResolvedConfig wanted, ConfigVersion version) {
