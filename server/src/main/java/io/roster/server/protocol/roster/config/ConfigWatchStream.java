@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
-import com.google.common.collect.Sets;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.proto.v1.ConfigEvent;
@@ -15,12 +14,8 @@ import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
 import io.roster.server.config.ConfigClient;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.ContentStore;
 import io.roster.server.config.Delivery;
-import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ResolvedConfig;
@@ -29,7 +24,6 @@ import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.ContentReads;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
@@ -43,7 +37,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,10 +53,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     private static final Logger log = LoggerFactory.getLogger(ConfigWatchStream.class);
 
-    /** Longer contents must be requested, because most callers do not need them at once. */
-    private static final int MAX_CONTENT_BYTES = 64 << 10;
-
-    private static final String WATCH = "Config.Watch";
+    static final String WATCH = "Config.Watch";
     private static final int MAX_SELECTORS = 1_000;
 
     /** The memory of a place in {@link #changed}. */
@@ -78,11 +68,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private final ConfigOperations configs;
     private final Acknowledgements acknowledgements;
     private final ServerCall<?, ?> call;
-    private final WatchedVersions versions;
+    private final WatchProgress progress;
+    private final WatchContents contents;
+    private final WatchListener listener;
     private final WatchedSecrets secrets;
     private final Caller caller;
     private final Budget.Reservation memory;
-    private final long openedAtMs;
     private final Set<ConfigKey> changed = new LinkedHashSet<>();
 
     /** The counted memory of the configurations that must be sent at first. */
@@ -92,24 +83,6 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     /** What the caller wants; set before it is subscribed. */
     private volatile ConfigSelection selected = new ConfigSelection(List.of());
-
-    /** These three are set before it is subscribed. */
-    private volatile ConfigClient client = new ConfigClient("", "", ClientHosts.of(""), "", Map.of());
-
-    private volatile boolean isResumed;
-    private volatile long watchId;
-
-    /** Whether the caller has announced that it ends the watch on purpose. */
-    private boolean isLeaving;
-
-    /** The revision until which the caller has everything when {@link #changed} is empty. */
-    private long revision;
-
-    /** The caller has been sent everything until this revision; -1 at first. Written by the loop. */
-    private volatile long sent = -1;
-
-    /** Whether the last event said that more would follow. */
-    private boolean owesRevision;
 
     /** Whether a content is being read. */
     private boolean isReading;
@@ -123,15 +96,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether everything was found that the caller needs at first. Before that, nothing is sent. */
     private boolean isWatching;
 
-    private WatchStart from = WatchStart.NOTHING;
     /** Whether the caller has a higher revision than this server, and it is not known why. */
     private boolean isAhead;
-    /** Whether the caller gets everything, whatever its revision. */
-    private boolean isResync;
-    /** Whether the next event must say that the complete state follows. */
-    private boolean owesResync;
-    /** What the caller keeps although this server has no trace of it. Replaced by the loop. */
-    private volatile Set<ConfigKey> unconfirmed = Set.of();
 
     ConfigWatchStream(RosterContext context, Acknowledgements acknowledgements, ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
@@ -142,9 +108,13 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         this.memory = context.shared().listening(caller);
         this.acknowledgements = acknowledgements;
         this.call = call;
-        this.versions = new WatchedVersions(memory);
         this.secrets = new WatchedSecrets(configs.delivery(), caller);
-        this.openedAtMs = context.shared().registry().clock().rising().nowMs();
+        this.contents =
+                new WatchContents(configs, secrets, context.shared().access().authenticator(), caller);
+        long openedAtMs = context.shared().registry().clock().rising().nowMs();
+        WatchedVersions versions = new WatchedVersions(memory);
+        this.progress = new WatchProgress(configs, versions, openedAtMs);
+        this.listener = new WatchListener(configs, versions, secrets, progress, peer(), openedAtMs);
     }
 
     @Override
@@ -165,21 +135,19 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());
-        client = ConfigCalls.client(caller, wanted.getClientIp(), wanted.getProcess(), wanted.getLabelsMap());
-        isResumed = wanted.getAfterRevision() != 0;
-        watchId = wanted.getWatchId();
+        listener.identify(caller, wanted);
+        ConfigClient client = listener.client();
         if (wanted.getDecrypt()) {
             secrets.enable();
         }
-        isResync = secrets.needsEverything();
         memory.add(Budget.bytes(client.labels())
                 + 2L * client.process().length()
                 + wanted.getSelectorsList().stream()
                         .mapToLong(each -> 2 * Budget.bytes(each.getNamespace(), each.getGroup(), each.getDataId()))
                         .sum());
         authorize();
-        if (watchId != 0) {
-            acknowledgements.add(client.user(), watchId, this);
+        if (listener.watchId() != 0) {
+            acknowledgements.add(client.user(), listener.watchId(), this);
         }
         // First the listener, so that no change is missed.
         if (selected.hasPrefix()) {
@@ -188,11 +156,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             selected.keys().forEach(key -> configs.clients().add(key, this, ""));
         }
         context.streams().add(this);
-        from = WatchStart.of(wanted, context.streams().hasSession(peer().address()));
-        isAhead = from.revision() > configs.all().revision();
+        progress.start(
+                WatchStart.of(wanted, context.streams().hasSession(peer().address())), secrets.needsEverything());
+        isAhead = progress.startRevision() > configs.all().revision();
         if (isAhead) {
             out().send(ConfigEvent.newBuilder()
-                    .setRevision(from.revision())
+                    .setRevision(progress.startRevision())
                     .setUnconfirmed(true)
                     .build());
             awaitCatchUp(configs.returning().mark(), ReturningListeners.BARRIER_INTERVAL_MS);
@@ -209,7 +178,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                             if (!isAhead) {
                                 return;
                             }
-                            if (from.revision() <= configs.all().revision()
+                            if (progress.startRevision() <= configs.all().revision()
                                     || configs.returning().hasCaughtUp(mark, loop().nowMs())) {
                                 findNews();
                             } else {
@@ -221,38 +190,16 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Finds what the caller needs at first. */
     private void findNews() {
         isAhead = false;
-        long reported = configs.clients().reported();
-        revision = reported == 0 ? configs.all().revision() : reported;
-        boolean isForeign = from.isForeignTo(configs.all().revision());
-        if (isForeign || from.wantsResync()) {
-            beginResync(isForeign);
-        }
+        changed.addAll(progress.begin(selected, listener.client()));
         loop().forEachInSlices(
                         selected.in(configs.all()),
                         SLICE,
                         key -> {
-                            if (!hasEnded() && isNews(key) && changed.add(key)) {
+                            if (!hasEnded() && progress.isNews(key, resolve(key)) && changed.add(key)) {
                                 countUnsent();
                             }
                         },
                         this::start);
-    }
-
-    private void beginResync(boolean isForeign) {
-        isResync = true;
-        owesResync = configs.returning().isAbsenceRemoval();
-        versions.forgetReports();
-        if (from.contents() == WatchStart.Contents.NONE) {
-            return;
-        }
-        List<ConfigKey> absent = selected.names()
-                .filter(key -> configs.all().resolve(key, client).entry() == null)
-                .toList();
-        if (owesResync) {
-            changed.addAll(absent);
-        } else if (isForeign || from.contents() == WatchStart.Contents.SOME) {
-            unconfirmed = Set.copyOf(absent);
-        }
     }
 
     /** One more configuration must be sent at first; there may be very many, and the caller may not read. */
@@ -282,21 +229,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         push();
     }
 
-    /** Whether the caller needs the present version. One that has nothing needs no removals. */
-    private boolean isNews(ConfigKey key) {
-        ResolvedConfig wanted = configs.all().resolve(key, client);
-        ConfigEntry entry = wanted.entry();
-        return entry != null
-                && (isResync
-                        || entry.history().get(0).revision() > from.revision()
-                        || inherits(key)
-                        || WatchedVersions.hasRollout(wanted))
-                && (from.revision() > 0 || wanted.version() != null);
-    }
-
-    /** Then a lower revision can follow a higher one: when a namespace removes its own configuration, or gets another parent. */
-    private boolean inherits(ConfigKey key) {
-        return configs.all().lineage().parentOf(key.namespace()) != null;
+    private ResolvedConfig resolve(ConfigKey key) {
+        return configs.all().resolve(key, listener.client());
     }
 
     private void authorize() {
@@ -311,45 +245,22 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     @Override
     public ClientHosts hosts() {
-        return client.hosts();
+        return listener.client().hosts();
     }
 
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
-        ResolvedConfig wanted = configs.all().resolve(key, client);
-        Long inRollout = versions.sentInRollout(key);
-        boolean isCurrent = !secrets.failed().contains(key)
-                && (inRollout == null ? wasSent(key, wanted) : inRollout == wanted.revision());
-        long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
-        String session = client.process().isEmpty() ? peer().address() : client.process();
-        return new ListeningClient(
-                client,
-                peer().port(),
-                new ListenerSession(session, openedAtMs, isResumed),
-                watchId == 0 ? Delivery.unreported(has) : versions.reported(key, has),
-                isCurrent ? wanted.md5() : "",
-                wanted.gray(),
-                isCurrent,
-                false);
+        return listener.describe(key);
     }
 
     @Override
     public List<ConfigKey> rejected() {
-        return versions.rejected()
-                .filter(key -> describe(key, "").delivery().state() == Delivery.State.REJECTED)
-                .toList();
+        return listener.rejected();
     }
 
     @Override
     public Collection<ConfigKey> selectors() {
         return selected.keys();
-    }
-
-    private boolean wasSent(ConfigKey key, ResolvedConfig wanted) {
-        ConfigEntry entry = wanted.entry();
-        return entry == null
-                ? sent >= 0 && !unconfirmed.contains(key)
-                : entry.history().get(0).revision() <= sent && wanted.source() != ResolvedConfig.Source.ROLLOUT;
     }
 
     /** Takes a report of the caller. Completes with false if it does not watch the configuration. Any thread. */
@@ -359,10 +270,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                     if (hasEnded() || !selected.matches(key)) {
                         return false;
                     }
-                    if (report.revision() != 0) {
-                        versions.onReport(key, secrets.withoutSecrets(report));
-                    }
-                    isLeaving |= isLast;
+                    listener.onReport(key, report, isLast);
                     return true;
                 },
                 this::onLoop);
@@ -387,8 +295,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     public void onReported(long until) {
 
         onLoop(() -> {
-            revision = Math.max(revision, until);
-            if (isAhead && from.revision() <= until) {
+            progress.onReported(until);
+            if (isAhead && progress.startRevision() <= until) {
                 whileOpen(this::findNews);
             }
             push();
@@ -415,7 +323,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             memory.remove(unsentBytes);
             unsentBytes = 0;
         }
-        if (!hasEnded() && !isReading && changed.isEmpty() && (sent < revision || owesRevision)) {
+        if (!hasEnded() && !isReading && changed.isEmpty() && progress.owesRevision()) {
             send(ConfigEvent.newBuilder());
         }
         if (!hasEnded() && !out().isReady()) {
@@ -424,20 +332,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void send(ConfigKey key) {
-        ResolvedConfig wanted = configs.all().resolve(key, client);
-        if (hasAlready(key, wanted) && !secrets.failed().contains(key)) {
+        ResolvedConfig wanted = resolve(key);
+        if (progress.hasAlready(key, wanted) && !secrets.failed().contains(key)) {
             return;
         }
-        ConfigVersion version = wanted.version();
-        if (version == null) {
-            send(key, wanted, removal(key, wanted.entry()));
-        } else if (!fitsInEvent(version.digest().length()) && !secrets.decrypts(wanted)) {
-            send(key, wanted, ConfigEncoder.version(key, version).build());
+        Configuration known = contents.withoutRead(key, wanted);
+        if (known != null) {
+            send(key, wanted, known);
         } else {
             isReading = true;
             SecretKeys keys = configs.delivery().keys();
-            var unused = CompletableFuture.completedFuture(version)
-                    .thenCompose(same -> read(key, wanted, version))
+            var unused = CompletableFuture.completedFuture(wanted)
+                    .thenCompose(same -> contents.read(key, wanted))
                     .whenComplete((config, failure) -> onLoop(() -> {
                         isReading = false;
                         if (failure != null) {
@@ -453,25 +359,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
     }
 
-    /** A caller whose password was changed cannot request a content, so it gets longer ones at once. */
-    private boolean fitsInEvent(long bytes) {
-        return bytes <= MAX_CONTENT_BYTES || (!ContentStore.isLarge(bytes) && standing() == Standing.SUPERSEDED);
-    }
-
     private Standing standing() {
         return context.shared().access().authenticator().standing(caller);
-    }
-
-    private CompletableFuture<Configuration> read(ConfigKey key, ResolvedConfig wanted, ConfigVersion version) {
-        if (!secrets.decrypts(wanted)) {
-            return configs.content(version).thenApply(content -> ConfigEncoder.version(key, version, content));
-        }
-        return ContentReads.deliver(configs, caller, wanted, WATCH).thenApply(content -> {
-            Configuration config = ConfigEncoder.delivered(key, version, content);
-            return !fitsInEvent(config.getLength())
-                    ? config.toBuilder().clearContent().build()
-                    : config;
-        });
     }
 
     /** @param tried the keys when the read began */
@@ -505,59 +394,21 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
     }
 
-    private boolean hasAlready(ConfigKey key, ResolvedConfig wanted) {
-        Long inRollout = versions.sentInRollout(key);
-        if (WatchedVersions.hasRollout(wanted)) {
-            return inRollout != null && inRollout == wanted.revision();
-        }
-        ConfigEntry entry = wanted.entry();
-        return inRollout == null
-                && entry != null
-                && !isResync
-                && !inherits(key)
-                && isOutdated(entry.history().get(0));
-    }
-
-    /** The history has no removal if the key is no longer inherited, or has versions for other clients only. */
-    private static Configuration removal(ConfigKey key, @Nullable ConfigEntry entry) {
-        return entry != null && entry.history().get(0).isRemoval()
-                ? ConfigEncoder.version(key, entry.history().get(0)).build()
-                : Configuration.newBuilder()
-                        .setKey(ConfigEncoder.key(key))
-                        .setRemoved(true)
-                        .build();
-    }
-
-    /**
-     * Whether the caller has this change from a server that was ahead of this one. On a server that has lost data, new
-     * changes have low revisions too, so the time decides.
-     */
-    private boolean isOutdated(ConfigVersion version) {
-        return version.revision() <= from.revision() && version.change().atMs() < openedAtMs;
-    }
-
     private void send(ConfigKey key, ResolvedConfig wanted, Configuration config) {
         // A revoked caller has no grants, so this may be the ciphertext.
         if (standing() == Standing.REVOKED) {
             refuse(OpenCalls.revoked());
             return;
         }
-        versions.onSent(key, wanted);
+        progress.onSent(key, wanted);
         secrets.onSent(key);
-        if (unconfirmed.contains(key)) {
-            unconfirmed = Set.copyOf(Sets.difference(unconfirmed, Set.of(key)));
-        }
         send(ConfigEvent.newBuilder().setConfig(config));
     }
 
     private void send(ConfigEvent.Builder event) {
-        event.setResync(owesResync).setUnconfirmed(!unconfirmed.isEmpty());
-        owesResync = false;
-        out().send(event.setRevision(changed.isEmpty() ? revision : 0).build());
-        owesRevision = !changed.isEmpty();
-        if (changed.isEmpty()) {
-            sent = revision;
-        }
+        boolean isLast = changed.isEmpty();
+        out().send(progress.stamped(event, isLast));
+        progress.onEventSent(isLast);
     }
 
     @Override
@@ -582,18 +433,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     @Override
     protected void onEnd(CloseReason reason, String message) {
         context.streams().remove(this);
-        acknowledgements.remove(client.user(), watchId, this);
-        versions.keysInRollout().forEach(key -> configs.endings().add(key, ending(), () -> describe(key, "")));
+        acknowledgements.remove(listener.client().user(), listener.watchId(), this);
+        listener.onEnd(call.isCancelled());
         configs.clients().remove(selected.keys(), this);
         memory.end();
         changed.clear();
-    }
-
-    /** A cancellation alone is not orderly: a proxy also cancels the calls of a client that has crashed. */
-    private ListenerSession.End ending() {
-        if (isLeaving) {
-            return ListenerSession.End.ORDERLY;
-        }
-        return call.isCancelled() ? ListenerSession.End.BROKEN : ListenerSession.End.BY_SERVER;
     }
 }

@@ -1,0 +1,114 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.roster.config;
+
+import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.client.ClientHosts;
+import io.roster.server.config.ConfigClient;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerSession;
+import io.roster.server.config.ListeningClient;
+import io.roster.server.config.ResolvedConfig;
+import io.roster.server.security.Caller;
+import io.roster.server.transport.grpc.PeerAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** One watch as operators and rollouts see it. Written by the watch's loop; any thread may read. */
+final class WatchListener {
+
+    private final ConfigOperations configs;
+    private final WatchedVersions versions;
+    private final WatchedSecrets secrets;
+    private final WatchProgress progress;
+    private final PeerAddress peer;
+    private final long openedAtMs;
+
+    /** These three are set before the watch is subscribed. */
+    private volatile ConfigClient client = new ConfigClient("", "", ClientHosts.of(""), "", Map.of());
+
+    private volatile boolean isResumed;
+    private volatile long watchId;
+
+    /** Whether the caller has announced that it ends the watch on purpose. */
+    private boolean isLeaving;
+
+    WatchListener(
+            ConfigOperations configs,
+            WatchedVersions versions,
+            WatchedSecrets secrets,
+            WatchProgress progress,
+            PeerAddress peer,
+            long openedAtMs) {
+        this.configs = configs;
+        this.versions = versions;
+        this.secrets = secrets;
+        this.progress = progress;
+        this.peer = peer;
+        this.openedAtMs = openedAtMs;
+    }
+
+    void identify(Caller caller, WatchConfigsRequest request) {
+        client = ConfigCalls.client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
+        isResumed = request.getAfterRevision() != 0;
+        watchId = request.getWatchId();
+    }
+
+    ConfigClient client() {
+        return client;
+    }
+
+    /** 0 if the caller sends no reports. */
+    long watchId() {
+        return watchId;
+    }
+
+    ListeningClient describe(ConfigKey key) {
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        Long inRollout = versions.sentInRollout(key);
+        boolean isCurrent = !secrets.failed().contains(key)
+                && (inRollout == null ? progress.wasSent(key, wanted) : inRollout == wanted.revision());
+        long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
+        String session = client.process().isEmpty() ? peer.address() : client.process();
+        return new ListeningClient(
+                client,
+                peer.port(),
+                new ListenerSession(session, openedAtMs, isResumed),
+                watchId == 0 ? Delivery.unreported(has) : versions.reported(key, has),
+                isCurrent ? wanted.md5() : "",
+                wanted.gray(),
+                isCurrent,
+                false);
+    }
+
+    /** The configurations whose last sent version the caller has rejected. */
+    List<ConfigKey> rejected() {
+        return versions.rejected()
+                .filter(key -> describe(key).delivery().state() == Delivery.State.REJECTED)
+                .toList();
+    }
+
+    /** @param isLast whether the caller ends the watch on purpose */
+    void onReport(ConfigKey key, Delivery report, boolean isLast) {
+        if (report.revision() != 0) {
+            versions.onReport(key, secrets.withoutSecrets(report));
+        }
+        isLeaving |= isLast;
+    }
+
+    /** Tells the running rollouts how the watch has ended. */
+    void onEnd(boolean isCancelled) {
+        versions.keysInRollout().forEach(key -> configs.endings().add(key, ending(isCancelled), () -> describe(key)));
+    }
+
+    /** A cancellation alone is not orderly: a proxy also cancels the calls of a client that has crashed. */
+    private ListenerSession.End ending(boolean isCancelled) {
+        if (isLeaving) {
+            return ListenerSession.End.ORDERLY;
+        }
+        return isCancelled ? ListenerSession.End.BROKEN : ListenerSession.End.BY_SERVER;
+    }
+}
