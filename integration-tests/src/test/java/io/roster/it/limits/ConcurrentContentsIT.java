@@ -27,7 +27,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -46,15 +49,58 @@ class ConcurrentContentsIT {
 
     private final AtomicInteger version = new AtomicInteger();
 
+    /** The chart starts three members. The requests go to a follower, which also forwards them to the leader. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theDefaultPodOfTheChartKeepsAFifthOfItsMemoryFree(@TempDir Path home) throws Exception {
+    void theDefaultPodsOfTheChartKeepAFifthOfTheirMemoryFree(@TempDir Path home) throws Exception {
         Files.copy(Path.of("../server/src/main/scripts/roster"), home.resolve("roster"));
         Files.createSymbolicLink(home.resolve("roster-server.jar"), ServerProgram.JAR);
-        HttpPort http = new HttpPort(RosterProcess.freePorts());
-        AtomicLong peakMib = new AtomicLong();
+        Path users = SmallServer.users(home);
+        List<Integer> ports = Stream.generate(RosterProcess::freePorts).limit(3).toList();
+        List<Integer> clusterPorts =
+                Stream.generate(RosterProcess::freePorts).limit(3).sorted().toList();
+        String members = clusterPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        AtomicLongArray peakMib = new AtomicLongArray(3);
+        List<ExternalProgram> pods = new ArrayList<>();
         ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
-        try (ExternalProgram server = ExternalProgram.start(List.of(
+        try {
+            for (int i = 0; i < 3; i++) {
+                pods.add(pod(
+                        home,
+                        "--port=" + ports.get(i),
+                        "--cluster-port=" + clusterPorts.get(i),
+                        "--cluster-members=" + members,
+                        "--data-dir=" + home.resolve("data-" + i),
+                        "--users=" + users));
+            }
+            await().atMost(Timeouts.PROCESS)
+                    .until(() -> pods.stream().allMatch(pod -> pod.hasPrinted(line -> line.contains(" serves on "))));
+            HttpPort follower = new HttpPort(ports.get(2));
+            await().atMost(Timeouts.PROCESS).untilAsserted(follower::createData);
+            var sampling = sampler.scheduleWithFixedDelay(
+                    () -> IntStream.range(0, 3)
+                            .forEach(i -> peakMib.accumulateAndGet(
+                                    i, anonymousMib(pods.get(i).pid()), Math::max)),
+                    0,
+                    10,
+                    TimeUnit.MILLISECONDS);
+
+            writeAndRead(follower, LARGE);
+
+            assertThat(sampling.isDone()).as("the sampling has failed").isFalse();
+            System.out.println("peaks of anonymous memory in MiB: " + peakMib);
+            assertThat(IntStream.range(0, 3).mapToLong(peakMib::get)).allMatch(mib -> mib <= 1_024 * 4 / 5);
+        } finally {
+            sampler.shutdownNow();
+            for (ExternalProgram pod : pods) {
+                pod.close();
+            }
+        }
+    }
+
+    /** A server with the launcher and the memory of the chart. */
+    private static ExternalProgram pod(Path home, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
                 "env",
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 "JAVA_OPTS=-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
@@ -62,26 +108,10 @@ class ConcurrentContentsIT {
                 home.resolve("roster").toString(),
                 "server",
                 "--bind=127.0.0.1",
-                "--port=" + http.port(),
-                "--data-dir=" + home.resolve("data"),
-                "--users=" + SmallServer.users(home),
                 "--startup-grace=0",
-                "--checked-networks=127.0.0.0/8"))) {
-            await().atMost(Timeouts.PROCESS).until(() -> server.hasPrinted(line -> line.contains(" serves on ")));
-            var sampling = sampler.scheduleWithFixedDelay(
-                    () -> peakMib.accumulateAndGet(anonymousMib(server.pid()), Math::max),
-                    0,
-                    10,
-                    TimeUnit.MILLISECONDS);
-
-            writeAndRead(http, LARGE);
-
-            assertThat(sampling.isDone()).as("the sampling has failed").isFalse();
-            System.out.println("peak of anonymous memory: " + peakMib + " MiB");
-            assertThat(peakMib.get()).isLessThanOrEqualTo(1_024 * 4 / 5);
-        } finally {
-            sampler.shutdownNow();
-        }
+                "--checked-networks=127.0.0.0/8"));
+        command.addAll(List.of(options));
+        return ExternalProgram.start(command);
     }
 
     @ParameterizedTest

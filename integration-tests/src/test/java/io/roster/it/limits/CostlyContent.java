@@ -72,11 +72,16 @@ record CostlyContent(String type, String shape, String start, String part, Strin
             new CostlyContent("text", "one line", "中§", " ", ""));
 
     String text(String sealedValue) {
+        return text(sealedValue, BYTES);
+    }
+
+    /** The same with another size. */
+    String text(String sealedValue, int bytes) {
         String first = start.replace("§", sealedValue);
         String repeated = part.replace("§", sealedValue);
         int extraBytes = repeated.getBytes(UTF_8).length - repeated.length();
-        StringBuilder text = new StringBuilder(BYTES).append(first);
-        for (long number = 0; text.length() + number * extraBytes < BYTES; number++) {
+        StringBuilder text = new StringBuilder(bytes).append(first);
+        for (long number = 0; text.length() + number * extraBytes < bytes; number++) {
             text.append(repeated.contains("#") ? repeated.replace("#", Long.toString(number)) : repeated);
         }
         return text.append(end).toString();

@@ -107,6 +107,16 @@ class CostlyContentsIT {
                 .matches("valid " + content.type() + "|line \\d+, column .*|the syntax was not checked, because .*");
     }
 
+    /** The tree of TOML can be a hundred times as large as its text, so a small content can cost the most. */
+    @Test
+    void noSizeOfDeepTablesEndsTheServer() {
+        CostlyContent tables = new CostlyContent("toml", "deep tables", "", "[k#" + ".a".repeat(900) + "]\n", "");
+        for (int bytes : List.of(100_000, 500_000, 1_000_000, 2_500_000, 6_100_000)) {
+            assertThat(outcome(tables + ", " + bytes, () -> describe(check(tables.dataId(), tables.text("", bytes)))))
+                    .matches("valid toml|the syntax was not checked, because .*");
+        }
+    }
+
     @ParameterizedTest
     @FieldSource("io.roster.it.limits.CostlyContent#WITH_SEALED_VALUES")
     void aContentWithSealedValuesIsRejectedOrDeliveredWithinTheLimit(CostlyContent content) {
