@@ -169,7 +169,7 @@ public final class AccessControl implements AutoCloseable {
         if (!isOn()) {
             throw RegistryException.precondition(ErrorText.NO_AUTHENTICATION.of());
         }
-        return new LoginRevoker(users::directory, users::store);
+        return new LoginRevoker(users::directory, users::store, signOn().issuers());
     }
 
     /**

@@ -104,6 +104,15 @@ final class Issuers {
         return all.stream().filter(each -> each.flows() != null).toList();
     }
 
+    /** The time of day at a provider, by which its tokens are revoked. That of the server unless it is an issuer. */
+    long timeAtMs(String provider, long wallMs) {
+        return all.stream()
+                .filter(each -> each.settings().name().equals(provider))
+                .mapToLong(each -> each.keys().issuerTimeMs(wallMs))
+                .max()
+                .orElse(wallMs);
+    }
+
     /** Whether an issuer still has the key. It keeps its keys while they cannot be fetched. */
     boolean trusts(Signer signer) {
         for (Active each : all) {
@@ -133,7 +142,8 @@ final class Issuers {
             throw IssuedToken.invalid(
                     "iat",
                     known.issuedMs() == 0 ? "missing" : Instant.ofEpochMilli(known.issuedMs()),
-                    "a token that was issued after the logins of " + name + " were revoked");
+                    "a token that was issued after the logins of " + name
+                            + " were revoked. If a clock was ahead then, revoke them again");
         }
         return Objects.requireNonNullElse(directory.current(known.principal()), known.principal())
                 .provenBy(new Credential.Issued(known.signer(), directory.mark(name), known.endMs()));

@@ -16,10 +16,12 @@ public final class LoginRevoker {
 
     private final Supplier<UserDirectory> directory;
     private final Supplier<AccountStore> store;
+    private final Issuers issuers;
 
-    LoginRevoker(Supplier<UserDirectory> directory, Supplier<AccountStore> store) {
+    LoginRevoker(Supplier<UserDirectory> directory, Supplier<AccountStore> store, Issuers issuers) {
         this.directory = directory;
         this.store = store;
+        this.issuers = issuers;
     }
 
     /** What to tell the person who has changed a password. */
@@ -60,7 +62,8 @@ public final class LoginRevoker {
     private CompletableFuture<Void> revoke(String name) {
         // Positive, and so small that the sum of two is an exact number in JSON.
         long mark = ThreadLocalRandom.current().nextLong(1, 1L << 52);
-        var command = new AccountCommand.RevokeLogins(new Revocation(name, mark, System.currentTimeMillis()));
+        long atMs = issuers.timeAtMs(Principal.providerOf(name), System.currentTimeMillis());
+        var command = new AccountCommand.RevokeLogins(new Revocation(name, mark, atMs));
         return Futures.<@Nullable Void>applied(ack -> store.get().execute(command, ack))
                 .thenRun(() -> {});
     }

@@ -8,7 +8,8 @@ package io.roster.server.security;
  * @param name a local user, {@code PROVIDER#SUBJECT}, or {@code PROVIDER#} for all users of a provider
  * @param mark a random number. A counter would repeat its values after the restore of an older backup, and a token
  *     from before the restore would then survive the next revocation.
- * @param atMs milliseconds since 1970. Only the JWTs of issuers are compared with it, since they cannot carry the mark.
+ * @param atMs milliseconds since 1970, by an issuer's own clock. Only its JWTs are compared with it, since they cannot
+ *     carry the mark.
  */
 public record Revocation(String name, long mark, long atMs) {
 

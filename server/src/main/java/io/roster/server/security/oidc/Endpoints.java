@@ -20,21 +20,26 @@ import java.util.concurrent.TimeUnit;
  * A provider's endpoints, and requests to them with bounded time and size. Immutable; requests block.
  *
  * @param metadata the discovery document
+ * @param dateMs the provider's time of day when it was fetched; 0 if the provider does not say
  */
-record Endpoints(Issuer issuer, Map<String, Object> metadata) {
+record Endpoints(Issuer issuer, Map<String, Object> metadata, long dateMs) {
 
     private static final int TIMEOUT_MS = 10_000;
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
+    /** The header in which {@link #send} passes on the provider's time, in milliseconds since 1970. */
+    private static final String DATE_MS = "Roster-Date-Ms";
+
     /** Fetches the discovery document. */
     static Endpoints discover(Issuer issuer) throws IOException, ParseException {
         URI url = URI.create(issuer.id().replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        Map<String, Object> metadata = new Endpoints(issuer, Map.of()).get(url);
+        HTTPResponse response = new Endpoints(issuer, Map.of(), 0).send(new HTTPRequest(HTTPRequest.Method.GET, url));
+        Map<String, Object> metadata = json(url, response);
         String named = String.valueOf(metadata.get("issuer"));
         if (!issuer.id().equals(named)) {
             throw new IOException("issuer in " + url + ": " + Text.shown(named) + " (expected: " + issuer.id() + ')');
         }
-        return new Endpoints(issuer, metadata);
+        return new Endpoints(issuer, metadata, Long.parseLong(response.getHeaderValue(DATE_MS)));
     }
 
     boolean has(String name) {
@@ -51,7 +56,10 @@ record Endpoints(Issuer issuer, Map<String, Object> metadata) {
     }
 
     Map<String, Object> get(URI url) throws IOException, ParseException {
-        HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, url));
+        return json(url, send(new HTTPRequest(HTTPRequest.Method.GET, url)));
+    }
+
+    private static Map<String, Object> json(URI url, HTTPResponse response) throws IOException, ParseException {
         if (!response.indicatesSuccess()) {
             throw new IOException(url + " responded with status " + response.getStatusCode());
         }
@@ -77,6 +85,9 @@ record Endpoints(Issuer issuer, Map<String, Object> metadata) {
             }
             HTTPResponse response = new HTTPResponse(status);
             response.setHeader("Content-Type", connection.getContentType());
+            // A cache keeps the date of a response, and says how many seconds ago that was (RFC 9111, 5.1).
+            long ageMs = 1_000L * Math.max(0, connection.getHeaderFieldInt("Age", 0));
+            response.setHeader(DATE_MS, Long.toString(connection.getDate() == 0 ? 0 : connection.getDate() + ageMs));
             InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream();
             response.setBody(body == null ? "" : read(body));
             return response;

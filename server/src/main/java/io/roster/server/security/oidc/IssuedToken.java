@@ -55,6 +55,7 @@ public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
         List<JWK> candidates = keys.find(header);
         for (JWK key : candidates) {
             if (isSignedWith(signed, key)) {
+                keys.onVerified(key, issuedMs());
                 return key;
             }
         }

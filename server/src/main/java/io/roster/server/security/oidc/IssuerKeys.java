@@ -37,6 +37,7 @@ public final class IssuerKeys {
     private static final int MAX_UNKNOWN_KEYS = 100;
 
     private final LongSupplier nowMs;
+    private final IssuerClock clock;
 
     /** The ids of the unknown keys that tokens have named. */
     private final Queue<String> wanted = EvictingQueue.create(MAX_UNKNOWN_KEYS);
@@ -57,6 +58,7 @@ public final class IssuerKeys {
     public IssuerKeys(Issuer issuer, LongSupplier nowMs) {
         this.issuer = issuer;
         this.nowMs = nowMs;
+        this.clock = new IssuerClock(nowMs);
         this.fetchedMs = nowMs.getAsLong() - RETRY_MS;
     }
 
@@ -74,6 +76,18 @@ public final class IssuerKeys {
     /** Whether the issuer still has a key. */
     public boolean contains(JWK key) {
         return keys.getKeys().contains(key);
+    }
+
+    /** The time of day at the issuer; see {@link IssuerClock#nowMs}. */
+    public long issuerTimeMs(long wallMs) {
+        return clock.nowMs(wallMs);
+    }
+
+    /** A token with this time of issue was signed with a key. */
+    synchronized void onVerified(JWK key, long issuedMs) {
+        if (contains(key)) {
+            clock.onToken(key, issuedMs);
+        }
     }
 
     /** Reads the keys file, or starts a fetch if one is due. May wait for the disk, but not for the network. */
@@ -142,12 +156,13 @@ public final class IssuerKeys {
         }
     }
 
-    private static JWKSet read(Issuer issuer) throws IOException, ParseException {
+    private JWKSet read(Issuer issuer) throws IOException, ParseException {
         Issuer.KeysFile file = issuer.keysFile();
         if (file != null) {
             return file.read();
         }
         Endpoints endpoints = Endpoints.discover(issuer);
+        clock.onResponse(endpoints.dateMs());
         return JWKSet.parse(endpoints.get(endpoints.url("jwks_uri")));
     }
 
@@ -156,6 +171,7 @@ public final class IssuerKeys {
             keys = next;
             log.info("loaded {} keys of the issuer {}", next.size(), issuer.name());
         }
+        clock.onKeys(keys.getKeys());
         searched = wantedBefore;
         problem = "";
     }
