@@ -18,8 +18,10 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -33,12 +35,20 @@ final class CacheDirectory {
     /** Beyond this, the oldest files are deleted: an application may look up ever new names. */
     static final int MAX_FILES = 10_000;
 
-    private static final int WRITES_BETWEEN_PRUNING = 1_000;
-
     private final Path directory;
+    private final int maxFiles;
+
+    /** The names that this client has written last. Pruning spares them: with a clock that was set back, they look oldest. */
+    private final Set<String> written = new LinkedHashSet<>();
+
     private long writes;
 
     CacheDirectory(Path directory) {
+        this(directory, MAX_FILES);
+    }
+
+    CacheDirectory(Path directory, int maxFiles) {
+        this.maxFiles = maxFiles;
         this.directory = directory;
     }
 
@@ -74,7 +84,12 @@ final class CacheDirectory {
         } finally {
             Files.deleteIfExists(next);
         }
-        if (writes++ % WRITES_BETWEEN_PRUNING == 0) {
+        written.remove(name);
+        written.add(name);
+        if (written.size() > maxFiles) {
+            written.remove(written.iterator().next());
+        }
+        if (writes++ % Math.max(1, maxFiles / 10) == 0) {
             prune();
         }
     }
@@ -136,13 +151,14 @@ final class CacheDirectory {
 
     private void prune() throws IOException {
         List<Path> files = files();
-        if (files.size() > MAX_FILES) {
+        if (files.size() > maxFiles) {
             Map<Path, Long> times = files.stream()
+                    .filter(file -> !written.contains(file.getFileName().toString()))
                     .collect(
                             Collectors.toMap(file -> file, file -> file.toFile().lastModified()));
             for (var oldest : times.entrySet().stream()
                     .sorted(Map.Entry.comparingByValue())
-                    .limit(files.size() - MAX_FILES)
+                    .limit(files.size() - maxFiles)
                     .toList()) {
                 Files.deleteIfExists(oldest.getKey());
             }
