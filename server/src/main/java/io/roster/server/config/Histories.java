@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 /**
  * Keeps the revisions after a restore apart from those that it has discarded. The discarded ones are unknown, so the
  * new history begins at the time of the restore: seconds since 1970, followed by six digits that count the changes.
@@ -14,11 +16,19 @@ public final class Histories {
     /** In 2001. Counting from 1 never reaches its revisions. */
     private static final long FIRST_SECOND = 1_000_000_000;
 
+    private static final long RANDOM_SECONDS = 1_000_000;
+
     private Histories() {}
 
     /** The revision at which data continues that is restored now. */
     static long next(long revision, long nowMs) {
-        return Math.max(Math.max(FIRST_SECOND, nowMs / 1_000), of(revision) + 1) * CHANGES;
+        long second = nowMs / 1_000;
+        long lowest = Math.max(FIRST_SECOND, of(revision));
+        // With a clock that is behind the backup, each restore of it would otherwise begin at the same revision.
+        return CHANGES
+                * (second < lowest
+                        ? lowest + ThreadLocalRandom.current().nextLong(1, RANDOM_SECONDS)
+                        : Math.max(second, lowest + 1));
     }
 
     /** Whether a restore precedes this revision. */

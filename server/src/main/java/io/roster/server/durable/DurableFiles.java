@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ public final class DurableFiles {
     private final CommandLog.Opener opener;
     private final Reader reader;
     private final Lock lock;
+    private final LongSupplier wallClockMs;
 
     /** Reads a log that a server may be using. */
     @FunctionalInterface
@@ -56,6 +58,11 @@ public final class DurableFiles {
     }
 
     public DurableFiles(CommandLog.Opener opener, Reader reader, Lock lock) {
+        this(opener, reader, lock, System::currentTimeMillis);
+    }
+
+    public DurableFiles(CommandLog.Opener opener, Reader reader, Lock lock, LongSupplier wallClockMs) {
+        this.wallClockMs = wallClockMs;
         this.opener = opener;
         this.reader = reader;
         this.lock = lock;
@@ -185,7 +192,7 @@ public final class DurableFiles {
     }
 
     private void write(DurableState state, ContentStore contents, Path next) throws IOException {
-        state.configs().beginHistory(System.currentTimeMillis());
+        state.configs().beginHistory(wallClockMs.getAsLong());
         try (CommandLog log = opener.open(next, new StateApplier(new DurableState(contents)))) {
             for (Iterator<Record> records = state.records(); records.hasNext(); ) {
                 Threads.await(

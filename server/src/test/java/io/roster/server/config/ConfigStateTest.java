@@ -18,11 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigStateTest {
 
@@ -97,11 +100,44 @@ class ConfigStateTest {
                 .as("a command may need them soon")
                 .isEmpty();
 
-        makeFilesOld();
+        makeFilesOld(1);
         configs.removeUnusedContents(configs.contents().oldFiles());
 
         assertThat(texts(LIMITS)).containsExactly("third");
         assertThat(configs.contents().oldFiles()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {40, -40})
+    void aJumpOfTheClockRemovesNoContentThatAVersionHas(long days) throws Exception {
+        publish(LIMITS, "first");
+        publish(LIMITS, "second");
+        configs.contents().put("pending".getBytes(UTF_8));
+
+        makeFilesOld(days);
+        configs.removeUnusedContents(configs.contents().oldFiles());
+        publish(LIMITS, "pending");
+        configs.contents().close();
+
+        ContentStore withoutCache = new ContentStore(directory);
+        for (ConfigVersion version : entry(LIMITS).history()) {
+            assertThat(withoutCache.read(version.digest())).isNotEmpty();
+        }
+        assertThat(texts(LIMITS)).containsExactly("pending", "second", "first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, -40, -20_000})
+    void twoRestoresOfABackupShareNoRevisionEvenIfTheClockIsBehind(long days) {
+        long restoredMs = 20_500 * DAY_MS;
+        long ofBackup = Histories.next(0, restoredMs) + 5;
+
+        // Two random numbers out of a million can be equal; three practically never.
+        assertThat(LongStream.of(1, 2, 3)
+                        .map(hours -> Histories.next(ofBackup, restoredMs + days * DAY_MS + hours * 3_600_000))
+                        .distinct())
+                .hasSizeGreaterThan(1)
+                .allMatch(revision -> revision > ofBackup && Histories.differ(revision, ofBackup));
     }
 
     @Test
@@ -249,14 +285,14 @@ class ConfigStateTest {
         return new String(new ContentStore(directory).read(version.digest()), UTF_8);
     }
 
-    private void makeFilesOld() throws IOException {
+    private void makeFilesOld(long days) throws IOException {
         configs.contents().close();
         Set<Path> all;
         try (Stream<Path> files = Files.walk(directory)) {
             all = Set.copyOf(files.filter(Files::isRegularFile).toList());
         }
         for (Path file : all) {
-            Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() - DAY_MS));
+            Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() - days * DAY_MS));
         }
     }
 }
