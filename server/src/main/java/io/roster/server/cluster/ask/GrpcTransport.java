@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import com.google.common.collect.EvictingQueue;
 import com.google.common.net.InetAddresses;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -32,6 +33,7 @@ import io.roster.server.text.Text;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +66,10 @@ public final class GrpcTransport implements MemberTransport {
     /** Where the member has called from last. Guarded by this, like all fields below. */
     private CallerAddresses.@Nullable Run known;
 
-    /** Whether that is another address than before, which DNS may not have yet. */
+    /** Its recent runs, whose calls may still arrive late. */
+    private final Queue<CallerAddresses.Run> runs = EvictingQueue.create(8);
+
+    /** Whether its latest run has another address than before, which DNS may not have yet. */
     private boolean hasMoved;
 
     private boolean usesName = true;
@@ -99,7 +104,9 @@ public final class GrpcTransport implements MemberTransport {
     /** The member has called this server. If it has started at another address, calls go there at once. */
     synchronized void onCall(CallerAddresses.Run run) {
         CallerAddresses.Run before = known;
-        if (before == null || run.startMs() > before.startMs()) {
+        // A run that is not known is the latest one. Its start says nothing, because its clock may be behind.
+        if (!runs.contains(run)) {
+            runs.add(run);
             known = run;
             if (before != null
                     && !before.address().equals(run.address())
