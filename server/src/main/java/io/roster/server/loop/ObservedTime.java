@@ -18,6 +18,9 @@ public final class ObservedTime {
     /** Each restart and each jump adds a span. Merging them only delays an expiry. */
     public static final int MAX_SPANS = 64;
 
+    /** A jump is seen only at the next reading, so timestamps may have been given shortly before a span's start. */
+    private static final long UNOBSERVED_MS = 60_000;
+
     /** The oldest first; never empty. The last one grows. */
     private final List<Span> spans = new ArrayList<>();
 
@@ -69,7 +72,7 @@ public final class ObservedTime {
             if (span.lengthMs() >= leftMs) {
                 return Math.min(lowestMs, span.endMs() - leftMs);
             }
-            lowestMs = Math.min(lowestMs, span.startMs());
+            lowestMs = Math.min(lowestMs, span.startMs() - UNOBSERVED_MS);
             leftMs -= span.lengthMs();
         }
         return 0;
