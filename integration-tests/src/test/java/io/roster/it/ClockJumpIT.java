@@ -3,7 +3,6 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,8 +10,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +49,11 @@ class ClockJumpIT {
 
     @Test
     void lastRefTimeKeepsRisingAfterACorrectionAndACrash() throws Exception {
+        setClock(AHEAD_HOURS);
         RosterProcess server = start();
         register(1);
-        setClock(AHEAD_HOURS);
-        long tomorrowMs = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
-        await().atMost(Timeouts.EVENT).until(() -> lastRefTime() > tomorrowMs);
         setClock(0);
+        server.awaitLine(line -> line.contains("jumped 40 days back"));
         long receivedMs = lastRefTime();
 
         server.kill();
@@ -65,6 +63,23 @@ class ClockJumpIT {
 
         assertThat(restartedMs).isGreaterThan(receivedMs);
         assertThat(lastRefTime()).isGreaterThan(restartedMs);
+    }
+
+    @Test
+    void lastRefTimeKeepsRisingAfterAJumpAndTheLossOfTheDataDirectory() throws Exception {
+        RosterProcess server = start();
+        register(1);
+        setClock(AHEAD_HOURS);
+        server.awaitLine(line -> line.contains("jumped 40 days forward"));
+        setClock(0);
+        server.awaitLine(line -> line.contains("jumped 40 days back"));
+        long receivedMs = lastRefTime();
+
+        server.kill();
+        Files.move(folder.resolve("data"), folder.resolve("lost"));
+        start();
+
+        assertThat(lastRefTime()).isGreaterThan(receivedMs);
     }
 
     @Test

@@ -206,7 +206,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             sharedLog.start(durable);
         }
         try {
-            long startMs = base.node().registry().clock().rising().nowMs();
+            // Members of release 0.4 need a higher one than that of the last run.
+            long startMs = Math.max(
+                    System.currentTimeMillis(),
+                    base.node().registry().clock().rising().nowMs());
             port.open(address, service, durable == null ? null : logMembers, startMs);
         } catch (IOException failure) {
             throw new BindFailedException(address, Setting.CLUSTER_PORT, failure);
@@ -235,6 +238,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         } catch (IOException incomplete) {
             log.warn("the lists are incomplete: other members have not sent all within {} ms", timeoutMs);
         }
+        membership.beginClock().join();
         if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
             log.warn("the durable data may be old: this server is still behind the Raft leader");
         }

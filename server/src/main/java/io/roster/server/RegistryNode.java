@@ -117,6 +117,7 @@ public final class RegistryNode implements AutoCloseable {
      */
     public void start(EarlierState earlier) {
         EventLoop first = loops.get(0);
+        registry.clock().rising().begin(first.wallClockMs());
         registry.shards()
                 .forEach(shard -> shard.loop().run(() -> {
                     shard.begin(clients.reconnects()::areExpected);

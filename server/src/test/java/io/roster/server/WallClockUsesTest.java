@@ -45,7 +45,8 @@ class WallClockUsesTest {
             """;
 
     /** They provide the clocks. */
-    private static final String CLOCKS = "ClockFile Cluster EventLoop Members Membership RisingClock ServerClock";
+    private static final String CLOCKS =
+            "ClockFile Cluster EventLoop Feed Members Membership RegistryNode RisingClock ServerClock";
 
     /** They expire or order something, and the named test lets the clock jump. */
     private static final String GUARDED = String.join(
@@ -53,7 +54,13 @@ class WallClockUsesTest {
             // HistoryAgeTest
             "ConfigOperations",
             // ClockJumpTest
-            "Claims",
+            "SavedCopies",
+            // MovedMemberTest
+            "ClusterGroup",
+            // WrongClockTest, ConfigStateTest
+            "ConfigMirror ContentStore DurableFiles",
+            // RevocationClockTest
+            "LoginRevoker",
             // SlowStartTest
             "DurableStore LogApplier RegistryUpdater SlowStarts",
             // RolloutClockTest
@@ -68,16 +75,8 @@ class WallClockUsesTest {
     /** They compare with a time from outside the process, and have no other source for it. */
     private static final String FOREIGN_TIMES = String.join(
             " ",
-            // Credentials expire, and JWTs are revoked, by the time of their issuer.
-            "AccessControl IssuedToken Issuers LoginRevoker SingleSignOn",
-            // A conflict is resolved by the timestamps of two registries.
-            "ConfigMirror",
-            // A restore begins a range of revisions above those of its backup.
-            "DurableFiles",
-            // The length of a downtime chooses between two replicas, and never discards the only one.
-            "SavedCopies",
-            // Only files that no version refers to are deleted by their age.
-            "ContentStore",
+            // Credentials expire by the time of their issuer.
+            "AccessControl IssuedToken Issuers SingleSignOn",
             // A file's time only shows that it has changed.
             "FileWatcher JournalFile");
 
@@ -91,7 +90,7 @@ class WallClockUsesTest {
                     .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
                     .collect(Collectors.toCollection(TreeSet::new));
         }
-        assertThat(readers).as("the rule finds calls and method references").contains("EventLoop", "Claims");
+        assertThat(readers).as("the rule finds calls and method references").contains("EventLoop", "AuditLog");
 
         Stream.of(LABELS, CLOCKS, GUARDED, FOREIGN_TIMES)
                 .flatMap(Pattern.compile("\\s+")::splitAsStream)

@@ -22,7 +22,7 @@ public final class ServerClock {
     public static final long CHECK_MS = 1_000;
 
     /** A smaller step is an ordinary correction. */
-    static final long JUMP_MS = 5_000;
+    public static final long JUMP_MS = 5_000;
 
     private static final Logger log = LoggerFactory.getLogger(ServerClock.class);
 
@@ -123,7 +123,8 @@ public final class ServerClock {
         jumpAtMs = loop.nowMs();
         jump = "it jumped " + text(Math.abs(stepMs)) + (stepMs > 0 ? " forward" : " back") + when + ", to "
                 + Instant.ofEpochMilli(loop.wallClockMs()).truncatedTo(ChronoUnit.SECONDS)
-                + ". Timestamps may be wrong; check the machine's time synchronization";
+                + ". Timestamps may be wrong; check the machine's time synchronization"
+                + (stepMs > 0 ? ". If the clock was behind when the server started, restart the server" : "");
         log.warn("the clock is not steady: {}", jump);
     }
 

@@ -8,9 +8,11 @@ import io.roster.server.outcome.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerClockTest {
 
@@ -39,12 +41,18 @@ class ServerClockTest {
         loops.setWallClock(wallClockStepMs);
         clock = new ServerClock(loops.get(0));
         clock.restore(saved);
+        begin();
+    }
+
+    @BeforeEach
+    void begin() {
+        clock.rising().begin(wallClockMs());
     }
 
     @Test
-    void aStepForwardIsAnnouncedBeforeItIsTaken() {
+    void aSmallStepForwardIsAnnouncedBeforeItIsTaken() {
         long beforeMs = wallClockMs();
-        loops.setWallClock(HOUR_MS);
+        loops.setWallClock(3_000);
         clock.check();
         assertThat(clock.rising().nowMs()).isEqualTo(beforeMs);
         assertThat(clock.rising().announcedMs()).isEqualTo(wallClockMs());
@@ -54,10 +62,23 @@ class ServerClockTest {
         assertThat(clock.rising().nowMs()).isEqualTo(wallClockMs());
     }
 
+    /** So a server without its data, one of release 0.4 and Nacos can all continue it. */
+    @ParameterizedTest
+    @ValueSource(longs = {40 * DAY_MS, -40 * DAY_MS, 6_000, -6_000})
+    void theTimeStaysTheTrueOneThroughAJumpAndItsCorrection(long ms) {
+        jump(ms);
+        pass(DAY_MS);
+        assertThat(clock.rising().announcedMs()).isEqualTo(wallClockMs() - ms);
+
+        jump(-ms);
+        pass(ServerClock.CHECK_MS);
+        assertThat(clock.rising().nowMs()).isEqualTo(wallClockMs());
+    }
+
     @Test
-    void afterACorrectionTheTimeKeepsRisingUntilTheWallClockHasCaughtUp() {
-        jump(HOUR_MS);
-        jump(-HOUR_MS);
+    void afterAStartWithAClockThatWasAheadTheTimeKeepsRisingUntilTheWallClockHasCaughtUp() {
+        restartAfter(HOUR_MS);
+        restartAfter(-HOUR_MS);
         assertThat(clock.rising().nowMs()).isGreaterThan(wallClockMs() + HOUR_MS - 1_000);
 
         for (int hour = 0; hour < 33; hour++) {
@@ -66,6 +87,20 @@ class ServerClockTest {
             assertThat(clock.rising().nowMs()).isGreaterThan(beforeMs);
         }
 
+        assertThat(clock.rising().nowMs()).isEqualTo(wallClockMs());
+    }
+
+    @Test
+    void afterAStartWithAClockThatWasBehindTheTimeKeepsItsPaceAndARestartCatchesUp() {
+        restartAfter(-DAY_MS);
+        jump(DAY_MS + HOUR_MS);
+        pass(ServerClock.CHECK_MS);
+        long behindMs = wallClockMs() - clock.rising().nowMs();
+
+        pass(DAY_MS);
+        assertThat(wallClockMs() - clock.rising().nowMs()).isPositive().isEqualTo(behindMs);
+
+        restartAfter(0);
         assertThat(clock.rising().nowMs()).isEqualTo(wallClockMs());
     }
 
@@ -114,6 +149,17 @@ class ServerClockTest {
                 .singleElement()
                 .asString()
                 .contains("1h back while the server was stopped");
+    }
+
+    @Test
+    void aTimestampFromBetweenAJumpAndItsDetectionIsNotOld() {
+        pass(100 * DAY_MS);
+        loops.setWallClock(-40 * DAY_MS);
+        long timestampMs = wallClockMs();
+        pass(ServerClock.CHECK_MS);
+        jump(40 * DAY_MS);
+
+        assertThat(clock.olderThan(30 * DAY_MS)).isBetween(timestampMs - HOUR_MS, timestampMs);
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,13 @@ class ClockStoreTest {
     private ServerClock restarted() {
         ServerClock clock = new ServerClock(loops.get(0));
         ClockStore.open(folder, clock).close();
+        clock.rising().begin(loops.get(0).wallClockMs());
         return clock;
+    }
+
+    @BeforeEach
+    void begin() {
+        earlier.rising().begin(loops.get(0).wallClockMs());
     }
 
     @Test

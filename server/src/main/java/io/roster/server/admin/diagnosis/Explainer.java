@@ -42,6 +42,7 @@ final class Explainer {
     private final ListConsumer consumer;
     private final Listing.@Nullable Entry entry;
     private final long nowMs;
+    private final long clockLeadMs;
     private final ExplainResponse.Builder answer = ExplainResponse.newBuilder();
 
     /** The listed key of the instance. */
@@ -73,6 +74,7 @@ final class Explainer {
         this.consumer = consumer;
         this.entry = listing.find(named);
         this.nowMs = registry.nowMs();
+        this.clockLeadMs = registry.clock().rising().leadMs();
         this.key = entry == null ? named : entry.facts().key();
         this.source = entry == null || is(Reason.SHADOWED) ? facts.service() : entry.service();
         if (is(Reason.SHADOWED)) {
@@ -143,7 +145,7 @@ final class Explainer {
     private void registration(ClaimView newest, InstanceFacts facts, int others) {
         Registration claim = newest.registration();
         Client client = claim.client();
-        long atMs = StampClock.wallClockMs(claim.stamp());
+        long atMs = StampClock.wallClockMs(claim.stamp(), clockLeadMs);
         Sentence by = claim.instance().isPersistent() ? ListingText.PERSISTENT.of() : describe(client);
         Sentence at = atMs == 0
                 ? ListingText.UNCHANGED_SINCE_START.of()

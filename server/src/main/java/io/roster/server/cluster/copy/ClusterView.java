@@ -85,9 +85,14 @@ public record ClusterView(
 
     /** The time of day here or, if that is far off, the median of all members. Of two, the earlier one counts. */
     long wallClockMs(long ownMs) {
+        return wallClockMs(ownMs, MAX_CLOCK_ERROR_MS);
+    }
+
+    /** @param toleranceMs from which difference on it is far off */
+    long wallClockMs(long ownMs, long toleranceMs) {
         List<Long> sorted =
                 Stream.concat(Stream.of(ownMs), clocks.stream()).sorted().toList();
         long medianMs = sorted.get((sorted.size() - 1) / 2);
-        return Math.abs(medianMs - ownMs) < MAX_CLOCK_ERROR_MS ? ownMs : medianMs;
+        return Math.abs(medianMs - ownMs) < toleranceMs ? ownMs : medianMs;
     }
 }

@@ -207,7 +207,9 @@ final class Feed implements ClaimListener {
     private void sendBeacon(Follower follower) {
         if (part == 0) {
             // The rest of a beacon may be half a second old.
-            Beacon.Builder present = beacon.get().toBuilder().setRisingClockMs(clock.announcedMs());
+            Beacon.Builder present = beacon.get().toBuilder()
+                    .setClockMs(shard.loop().wallClockMs())
+                    .setRisingClockMs(clock.announcedMs());
             follower.sendIfReady(FeedMessage.newBuilder().setBeacon(present).build());
         }
     }

@@ -15,6 +15,7 @@ import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.ServerClock;
 import io.roster.server.security.AccessControl;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,7 +192,6 @@ public final class Membership {
                         .flatMap(link -> link.runs().lost().heldRuns().stream())
                         .map(Mirror::epoch)
                         .toList())
-                .setClockMs(loop.wallClockMs())
                 .setExpectsReconnects(context.clients().reconnects().areExpectedAfterStart())
                 .addAllForgotten(links.names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
@@ -249,7 +249,17 @@ public final class Membership {
         return copied;
     }
 
-    /** See {@link ClusterView#wallClockMs}. Any thread. */
+    /** Begins the rising clock at the time of day that the connected members confirm. Any thread. */
+    public CompletableFuture<Void> beginClock() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    check();
+                    registry.clock().rising().begin(view.wallClockMs(loop.wallClockMs(), ServerClock.JUMP_MS));
+                },
+                loop::execute);
+    }
+
+    /** See {@link ClusterView#wallClockMs(long)}. Any thread. */
     public long wallClockMs() {
         return view.wallClockMs(loop.wallClockMs());
     }

@@ -21,24 +21,33 @@ public final class StampClock {
     /** The stamps of restored registrations look as if they were from the first hours of 1970. */
     private static final long FIRST_DAY_MS = 86_400_000;
 
-    private final LongSupplier wallClockMs;
+    private final LongSupplier clockMs;
     private final long server;
     private long last;
     private boolean hasBegun;
 
     /**
-     * @param wallClockMs milliseconds since 1970
+     * @param clockMs the rising clock. With the wall clock, a jump during a network partition would reorder stamps
      * @param epoch the epoch of the server; its last bits are random
      */
-    public StampClock(LongSupplier wallClockMs, long epoch) {
-        this.wallClockMs = wallClockMs;
+    public StampClock(LongSupplier clockMs, long epoch) {
+        this.clockMs = clockMs;
         this.server = epoch & (1 << SERVER_BITS) - 1;
     }
 
-    /** When a stamp was given, in milliseconds since 1970; 0 if a server has given it while it restored registrations. */
-    public static long wallClockMs(long stamp) {
+    /**
+     * When a stamp was given, in milliseconds since 1970; 0 if a server has given it while it restored registrations.
+     *
+     * @param leadMs how far the rising clock is ahead of the wall clock
+     */
+    public static long wallClockMs(long stamp, long leadMs) {
         long ms = stamp >>> BITS_BELOW_MS;
-        return ms < FIRST_DAY_MS ? 0 : ms;
+        return ms < FIRST_DAY_MS ? 0 : ms - leadMs;
+    }
+
+    /** Whether a time fits into a stamp with decades to spare: whether it is before 2074. */
+    public static boolean canHold(long ms) {
+        return ms < (Long.MAX_VALUE >> BITS_BELOW_MS) / 4 * 3;
     }
 
     /** The server accepts clients from now on. */
@@ -48,7 +57,7 @@ public final class StampClock {
 
     /** A new stamp, above all earlier ones. */
     public long next() {
-        long least = hasBegun ? Math.max(last, (wallClockMs.getAsLong() << BITS_BELOW_MS) - 1) : last;
+        long least = hasBegun ? Math.max(last, (clockMs.getAsLong() << BITS_BELOW_MS) - 1) : last;
         int below = MOVE_BITS + SERVER_BITS;
         last = ((least >>> below) + 1) << below | server;
         return last;

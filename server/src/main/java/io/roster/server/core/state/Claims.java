@@ -17,6 +17,7 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,11 +46,11 @@ final class Claims {
 
     private Consumer<Registration> savedEnded = claim -> {};
 
-    Claims(EventLoop loop, Limits limits, RegistryCounters counters, long epoch) {
+    Claims(EventLoop loop, RisingClock clock, Limits limits, RegistryCounters counters, long epoch) {
         this.loop = loop;
         this.limits = limits;
         this.counters = counters;
-        this.stamps = new StampClock(loop::wallClockMs, epoch);
+        this.stamps = new StampClock(clock::nowMs, epoch);
         this.maxBytes = MemoryLimits.mostOf(limits.metadataLength());
     }
 

@@ -80,6 +80,7 @@ public final class RegistryShard {
                 this::dropIfUnused);
         this.state = new ShardState(
                 loop,
+                clock,
                 limits,
                 traffic.addresses(),
                 counters,

@@ -21,6 +21,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.StampClock;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteClaims {
 
     private final EventLoop loop;
+    private final RisingClock clock;
     private final Limits limits;
     private final Claims claims;
     private final Tombstones tombstones;
@@ -47,8 +49,9 @@ final class RemoteClaims {
     /** Whether there has ever been a claim of another server. */
     private boolean isUsed;
 
-    RemoteClaims(EventLoop loop, Limits limits, Claims claims) {
+    RemoteClaims(EventLoop loop, RisingClock clock, Limits limits, Claims claims) {
         this.loop = loop;
+        this.clock = clock;
         this.limits = limits;
         this.claims = claims;
         this.tombstones = new Tombstones(loop);
@@ -243,7 +246,7 @@ final class RemoteClaims {
         } else if (TrafficRules.slowStartMs(service.settings(), instance) > 0
                 && service.claims(instance.key()).isEmpty()) {
             // An older server counts from the registration.
-            claim.traffic(new TrafficRecord(StampClock.wallClockMs(remote.stamp()), List.of()));
+            claim.traffic(new TrafficRecord(StampClock.wallClockMs(remote.stamp(), clock.leadMs()), List.of()));
         }
         claims.replace(former, claim, claim.bytes());
         return claim;

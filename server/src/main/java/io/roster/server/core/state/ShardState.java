@@ -6,6 +6,7 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.RisingClock;
 
 /** The mutable state of one shard: its services and the objects that track them. Confined to the shard's loop. */
 final class ShardState {
@@ -23,6 +24,7 @@ final class ShardState {
 
     ShardState(
             EventLoop loop,
+            RisingClock clock,
             Limits limits,
             AddressRules rules,
             RegistryCounters counters,
@@ -34,8 +36,8 @@ final class ShardState {
         this.counters = counters;
         this.services = services;
 
-        this.claims = new Claims(loop, limits, counters, epoch);
-        this.remoteClaims = new RemoteClaims(loop, limits, claims);
+        this.claims = new Claims(loop, clock, limits, counters, epoch);
+        this.remoteClaims = new RemoteClaims(loop, clock, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);
         this.addresses = new AddressCorrection(rules, claims, remoteClaims);

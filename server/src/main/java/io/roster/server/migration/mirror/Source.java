@@ -31,6 +31,9 @@ public interface Source extends AutoCloseable {
         default void onService(ServiceName service) {}
 
         default void onConfig(ConfigKey key) {}
+
+        /** A list has this {@code lastRefTime}, so the source's clients may ignore one with a lower time. */
+        default void onListTime(long ms) {}
     }
 
     /**

@@ -14,6 +14,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.StampClock;
 import io.roster.server.durable.Subjects;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
@@ -271,6 +272,13 @@ final class SourceMirror implements Source.Listener {
     @Override
     public void onConfig(ConfigKey key) {
         Stream.ofNullable(add(key)).forEach(Item::request);
+    }
+
+    @Override
+    public void onListTime(long ms) {
+        if (StampClock.canHold(ms)) {
+            own.registry().clock().rising().raiseTo(ms);
+        }
     }
 
     /** Neither side has the service any more, or another server mirrors it. */

@@ -241,7 +241,8 @@ public final class NacosSource extends NacosRequests {
         }
     }
 
-    private static Listing listing(JsonNode list) {
+    private Listing listing(JsonNode list) {
+        listener.onListTime(list.path("lastRefTime").asLong());
         return new Listing(
                 Streams.stream(NacosHttp.list(list.path("hosts"), "a subscription"))
                         .map(NacosRequests::instance)

@@ -49,9 +49,6 @@ public final class DnsServer implements DnsHandler {
     private final LongAdder queries;
     private final BooleanSupplier mayMissInstances;
 
-    /** The serial number of the zones before the first change: later than that of an earlier run, as a rule. */
-    private final long firstSerial;
-
     /** The cached records of a type. */
     private record RecordsKey(int type, boolean isLocation) {}
 
@@ -69,8 +66,6 @@ public final class DnsServer implements DnsHandler {
         this.mayMissInstances = mayMissInstances;
         ServiceIndex services = new ServiceIndex(settings.hiddenNamespaces());
         this.registry = registry;
-        this.firstSerial =
-                TimeUnit.MILLISECONDS.toSeconds(registry.clock().rising().nowMs());
         this.settings = settings;
         this.zones = new DnsZones(settings.zone(), services, self);
         this.records = new ServiceRecords(zones, settings);
@@ -186,6 +181,9 @@ public final class DnsServer implements DnsHandler {
     /** The record that describes a zone. Its last number is how long resolvers may remember that a name does not exist. */
     private Record start(Name owner) {
         int ttl = settings.ttlSeconds();
+        // Higher than in an earlier run, unless that had more changes than seconds.
+        long firstSerial =
+                TimeUnit.MILLISECONDS.toSeconds(registry.clock().rising().startMs());
         long serial = (firstSerial + registry.changes()) & 0xffff_ffffL;
         return new SOARecord(owner, DClass.IN, ttl, zones.server(), zones.operator(), serial, 3_600, 600, 86_400, ttl);
     }

@@ -12,6 +12,7 @@ import io.roster.server.fixture.InstanceText;
 import io.roster.server.outcome.Ack;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
@@ -241,6 +243,26 @@ class DnsServerTest {
                 .as("the serial number grows")
                 .doesNotContain(before);
         assertThat(dns.records("roster", Type.ANY)).containsExactly("\"RFC8482\" \"\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {40, -40})
+    void theSerialNumberGrowsWithEachChangeAfterAJumpOfTheClock(long days) {
+        long before = serial();
+        dns.node().loops().setWallClock(TimeUnit.DAYS.toMillis(days));
+        dns.node().advance(3_000);
+        dns.configure(0, false);
+
+        dns.register("orders", "10.0.0.1:80");
+
+        assertThat(serial()).isBetween(before + 1, before + 10);
+    }
+
+    private long serial() {
+        return ((SOARecord) dns.answer("roster", Type.SOA)
+                        .getSection(Section.ANSWER)
+                        .get(0))
+                .getSerial();
     }
 
     @Test

@@ -121,9 +121,7 @@ class SubscriptionTest {
 
             List<String> pushes = pushes(consumer);
             long pushed = lastRefTime(pushes.get(pushes.size() - 1));
-            assertThat(pushed)
-                    .isGreaterThan(last)
-                    .isGreaterThanOrEqualTo(server.loops.get(0).wallClockMs());
+            assertThat(pushed).isBetween(last + 2_000, last + 2_100);
             last = pushed;
         }
 

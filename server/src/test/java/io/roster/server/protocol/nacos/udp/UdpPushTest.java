@@ -122,16 +122,14 @@ class UdpPushTest {
 
     @Test
     void aListAfterTheClockWasSetBackIsNotOlder() throws IOException {
-        loops.setWallClock(3_600_000);
-        loops.advance(2_000);
-        long aheadMs = loop.wallClockMs();
+        long beforeMs = loop.wallClockMs();
         loops.setWallClock(-3_600_000);
         loops.advance(2_000);
         subscribe();
         publish(1);
 
         JsonNode list = JSON.readTree(frame(receive()).get("data").asText());
-        assertThat(list.get("lastRefTime").asLong()).isGreaterThan(aheadMs);
+        assertThat(list.get("lastRefTime").asLong()).isGreaterThan(beforeMs);
     }
 
     @Test
