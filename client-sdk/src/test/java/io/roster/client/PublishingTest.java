@@ -65,6 +65,22 @@ final class PublishingTest {
     }
 
     @Test
+    void deregistersItsInstanceInAnySpellingOfTheAddress() {
+        List<String> registered = List.of("2001:db8::7", "10.0.0.7", "db-1.example");
+        registered.forEach(ip -> network.answer(client.registerInstanceAsync("orders", ip, 1)));
+
+        for (String ip : List.of("[2001:DB8:0::7%eth0]", "::ffff:10.0.0.7", "DB-1.example")) {
+            network.answer(client.deregisterInstanceAsync("orders", ip, 1));
+        }
+
+        assertThat(server.stream().received(BodyCase.DEREGISTER))
+                .map(each -> each.getDeregister().getInstances(0).getIp())
+                .isEqualTo(registered);
+        reconnect();
+        assertThat(server.stream().received(BodyCase.REGISTER)).isEmpty();
+    }
+
+    @Test
     void aRefusedRegistrationFailsAndIsNotRepeated() {
         server.answers = message -> message.hasRegister()
                 ? FakeServer.refused(Reply.Code.CODE_INVALID_ARGUMENT, "register.instances[0].port")

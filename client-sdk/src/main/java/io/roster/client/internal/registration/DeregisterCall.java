@@ -24,15 +24,16 @@ final class DeregisterCall extends RegistrationCall {
 
     @Override
     protected void begin() {
-        beginWith(List.of(all.find(id)));
+        beginWith(List.of(all.find(all.asRegistered(id))));
         all.setDesired(registrations().get(0), null, number());
     }
 
     @Override
     protected void sendOn(Session ready) {
+        Registration.Id registered = registrations().get(0).id();
         all.send(
                 ready,
-                ProtoMapper.deregister(id.service(), id.key()),
+                ProtoMapper.deregister(registered.service(), registered.key()),
                 Registration.ServerState.ABSENT,
                 registrations(),
                 this::onReply);

@@ -323,6 +323,17 @@ public final class Registrations {
         onAdded.accept(instances);
     }
 
+    /** The id under which this client has registered an address, which may be in another spelling; else the given one. */
+    Registration.Id asRegistered(Registration.Id id) {
+        return all.containsKey(id)
+                ? id
+                : all.keySet().stream()
+                        .filter(each -> each.service().equals(id.service())
+                                && each.key().isSame(id.key()))
+                        .findFirst()
+                        .orElse(id);
+    }
+
     /** The registration with this id, which is made if there is none. */
     Registration find(Registration.Id id) {
         return all.computeIfAbsent(id, Registration::new);
