@@ -119,6 +119,11 @@ public final class RosterServer implements AutoCloseable {
         return ports.features().onMainPort().permissions().keySet();
     }
 
+    /** The stored data, for tests that write it as an earlier release did. */
+    ServerData data() {
+        return data;
+    }
+
     /** All services of the gRPC port. */
     List<ServerServiceDefinition> grpcServices() {
         return ports.grpc().services();

@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.roster.proto.v1.DeregisterInstanceRequest;
 import io.roster.proto.v1.GrayRule;
+import io.roster.proto.v1.HeartbeatRequest;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.Ports;
+import io.roster.server.outcome.Futures;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -211,10 +216,62 @@ class AddressSpellingsTest extends Sites {
                                     .setService(Site.service(it.service))
                                     .setInstance(it.key(it.typed))
                                     .build());
-                    assertThat(it.nacos("DELETE", "v1/ns/instance", ""))
-                            .contains("404", "is registered as " + it.registered);
                     it.isListed();
                 }
+            }
+        },
+        DEREGISTRATION_IN_ANOTHER_SPELLING {
+            @Override
+            void check(Case it) {
+                it.register(OTHER, true);
+                for (boolean isEphemeral : List.of(true, false)) {
+                    it.register(it.registered, isEphemeral)
+                            .site
+                            .registry()
+                            .deregisterInstance(DeregisterInstanceRequest.newBuilder()
+                                    .setService(Site.service(it.service))
+                                    .setInstance(it.key(it.typed))
+                                    .setEphemeral(isEphemeral)
+                                    .build());
+                    it.isOut();
+                }
+            }
+        },
+        NACOS_DEREGISTRATION {
+            @Override
+            void check(Case it) {
+                it.register(OTHER, true);
+                for (boolean isEphemeral : List.of(true, false)) {
+                    it.site.register(
+                            it.service,
+                            Site.instance(it.port)
+                                    .setIp(it.registered)
+                                    .setCluster("EAST")
+                                    .setEphemeral(isEphemeral));
+                    for (String path : List.of("v1/ns/instance", "v2/ns/instance")) {
+                        assertThat(it.nacos("DELETE", path, "&ephemeral=" + isEphemeral))
+                                .contains("ok");
+                        it.isOut();
+                    }
+                }
+            }
+        },
+        HEARTBEAT {
+            @Override
+            void check(Case it) {
+                it.start()
+                        .site
+                        .registry()
+                        .heartbeat(HeartbeatRequest.newBuilder()
+                                .setService(Site.service(it.service))
+                                .setInstance(it.key(it.typed))
+                                .build());
+                assertThat(it.nacos("PUT", "v1/ns/instance/beat", "")).contains("10200");
+                String moved = "{\"ip\":\"" + it.typed + "\",\"port\":" + it.port + ",\"cluster\":\"EAST\"}";
+                assertThat(it.nacos("PUT", "v1/ns/instance/beat", "&beat=" + encode(moved)))
+                        .contains("10200");
+                it.isListed();
+                assertThat(it.listed().getCluster()).isEqualTo("EAST");
             }
         },
         SET_HEALTH {
@@ -252,7 +309,10 @@ class AddressSpellingsTest extends Sites {
                     assertThat(it.site.list(it.service))
                             .extracting(Instance::getIp)
                             .containsExactlyInAnyOrder("192.0.2.99", OTHER);
-                    it.run("override $S $A --enabled false");
+                    assertThat(it.nacos("PUT", "v1/ns/instance/beat", "")).contains("10200");
+                    it.nacos("DELETE", "v1/ns/instance", "");
+                    it.isOut();
+                    it.start().run("override $S $A --enabled false");
                     it.isOut();
                 }
             }
@@ -302,6 +362,73 @@ class AddressSpellingsTest extends Sites {
 
         it.run("undrain --ip $H");
         it.isListed();
+    }
+
+    @Test
+    void aStreamDeregistersAPersistentInstanceInAnotherSpelling() {
+        Case it = new Case(site, "orders", "2001:db8::1", "[2001:DB8:0::1]", 80);
+        it.register(OTHER, false).register(it.registered, false);
+
+        opened(new Program(site, "127.0.0.1", "shop")).deregistersPersistent("orders", it.key(it.typed));
+        it.isOut();
+    }
+
+    @Test
+    void aNacosClientDeregistersAPersistentInstanceInAnotherSpelling() throws Exception {
+        Case it = new Case(site, "orders", "2001:db8::1", "[2001:DB8:0::1]", 80);
+        it.register(OTHER, false).register(it.registered, false);
+        Peer.Grpc connection = opened(Peer.at("127.0.0.1").grpc(site.server().grpcPort()));
+
+        new NacosPeer(connection.channel(), "127.0.0.1")
+                .ask(
+                        "PersistentInstanceRequest",
+                        "{'type':'deregisterInstance','serviceName':'orders','instance':{'ip':'" + it.typed
+                                + "','port':80}}");
+        it.isOut();
+    }
+
+    @Test
+    void aDeregistrationWithoutItsOwnSpellingRemovesAllOthers() {
+        Case it = new Case(site, "orders", "2001:db8::1", "[2001:DB8:0::1]", 80);
+        it.start().register("2001:db8:0:0:0:0:0:1", true);
+
+        assertThat(it.nacos("DELETE", "v1/ns/instance", "")).endsWith("ok");
+        it.isOut();
+    }
+
+    @Test
+    void theCommandDeregistersBothKindsInTwoSpellings() {
+        Case it = new Case(site, "orders", "[2001:db8::1]", "2001:db8::1", 80);
+
+        it.start().register(it.typed, false).run("deregister $S $A");
+        it.isOut();
+    }
+
+    @Test
+    void anOverridePrintsTheValuesThatAreInEffect() {
+        Case it = new Case(site, "orders", "2001:db8::1", "2001:DB8:0:0:0:0:0:1", 80).start();
+        storeWeight(it.registered, 3);
+        storeWeight(it.typed, 7);
+        storeWeight("2001:db8:0:0:0:0:0:1", 9);
+
+        for (String host : List.of(it.registered, it.typed, "2001:db8::0:1")) {
+            assertThat(it.run("override $S " + it.address(host) + " --enabled true"))
+                    .contains("\"weight\":3.0");
+        }
+        assertThat(it.listed().getWeight()).isEqualTo(3);
+        assertThat(it.register(it.typed, true).run("override $S $A --enabled true"))
+                .contains("\"weight\":7.0");
+    }
+
+    /** As release 0.4 did, which compared strings. */
+    private void storeWeight(String ip, double weight) {
+        SetOverride command = new SetOverride(
+                new ServiceName("public", "DEFAULT_GROUP", "orders"),
+                new io.roster.server.core.model.InstanceKey(ip, 80, "DEFAULT"),
+                new InstanceOverride(null, weight, null),
+                SetOverride.Condition.LASTING);
+        Futures.<InstanceOverride>applied(ack -> site.server().data().commands().write(command, ack))
+                .join();
     }
 
     @Test

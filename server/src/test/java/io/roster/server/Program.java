@@ -170,6 +170,14 @@ final class Program implements AutoCloseable {
                         .addAllInstances(List.of(keys))));
     }
 
+    void deregistersPersistent(String service, InstanceKey key) {
+        ask(ClientMessage.newBuilder()
+                .setDeregister(Deregister.newBuilder()
+                        .setService(Site.service(service))
+                        .addInstances(key)
+                        .setEphemeral(false)));
+    }
+
     Program subscribes(String service) {
         ask(ClientMessage.newBuilder().setSubscribe(Subscribe.newBuilder().setService(Site.service(service))));
         Site.eventually(

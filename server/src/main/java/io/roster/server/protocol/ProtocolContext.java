@@ -13,6 +13,7 @@ import io.roster.server.client.PauseDetector;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Budget;
+import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
@@ -44,6 +45,10 @@ public record ProtocolContext(
     /** The registry, for reading. */
     public Registry registry() {
         return commands.registry();
+    }
+
+    public RegisteredSpellings spellings() {
+        return new RegisteredSpellings(registry(), clients);
     }
 
     /**

@@ -94,7 +94,7 @@ public final class AuthorizedRegistry {
     }
 
     /**
-     * Executes the same change for each spelling of an instance. NOT_FOUND counts only if no spelling was found.
+     * Executes the same change for each spelling of an instance. The result is that of the first one that was found.
      *
      * @param best the outcome so far; null at the start
      */
@@ -102,8 +102,9 @@ public final class AuthorizedRegistry {
             Iterator<RegistryCommand<T>> commands, @Nullable Outcome<T> best, Ack<T> ack) {
         executor.execute(commands.next(), outcome -> {
             boolean isAbsent = outcome.isRefusedWith(RegistryException.Code.NOT_FOUND);
-            Outcome<T> result = isAbsent && best != null ? best : outcome;
-            if (commands.hasNext() && (isAbsent || outcome.isApplied())) {
+            boolean goesOn = isAbsent || outcome.isApplied();
+            Outcome<T> result = goesOn && best != null && best.isApplied() ? best : outcome;
+            if (commands.hasNext() && goesOn) {
                 executeEach(commands, result, ack);
             } else {
                 ack.done(result);

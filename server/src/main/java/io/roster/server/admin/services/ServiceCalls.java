@@ -23,7 +23,6 @@ import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.AddressRules;
-import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ReleasedForm;
@@ -34,8 +33,9 @@ import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,9 +61,8 @@ public final class ServiceCalls {
             InstanceKey key = decoder.instanceKey(request.getInstance());
             SetOverride command = new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING);
             return override(caller, command, decoder.metadata(request.getAddedMetadataMap()))
-                    .thenCompose(outcome -> drainsOf(service, key)
-                            .thenApply(drains -> ServiceEncoder.override(new DurableDrains.Entry(
-                                    service, key, ReleasedForm.withoutDrains(outcome.result()), drains))));
+                    .thenCompose(outcome -> inEffect(service, key, outcome.result()))
+                    .thenApply(ServiceEncoder::override);
         });
         methods.empty(
                 OperatorGrpc.getRemoveOverrideMethod(),
@@ -124,13 +123,21 @@ public final class ServiceCalls {
                 .thenCompose(edited -> context.execute(caller, command));
     }
 
-    private CompletableFuture<List<Drain>> drainsOf(ServiceName service, InstanceKey key) {
-        return registry.claimsAt(service, key.ip(), key.port())
-                .thenApply(claims -> claims.stream()
-                        .filter(claim -> claim.effective().key().cluster().equals(key.cluster()))
-                        .map(ClaimView::drains)
-                        .findFirst()
-                        .orElseGet(() -> context.drains().entry(service, key).drains()));
+    /** Each spelling of an address may have an override. A registered instance shows which values apply to it. */
+    private CompletableFuture<DurableDrains.Entry> inEffect(
+            ServiceName service, InstanceKey key, InstanceOverride stored) {
+        return registry.claimsAt(service, key.ip(), key.port()).thenApply(claims -> {
+            Optional<ClaimView> meant = claims.stream()
+                    .filter(claim -> claim.effective().key().cluster().equals(key.cluster()))
+                    .max(Comparator.comparing(claim -> claim.registration().hasSpelling(key.ip())));
+            return new DurableDrains.Entry(
+                    service,
+                    key,
+                    ReleasedForm.withoutDrains(meant.map(ClaimView::override).orElse(stored)),
+                    meant.map(ClaimView::drains)
+                            .orElseGet(
+                                    () -> context.drains().entry(service, key).drains()));
+        });
     }
 
     private InstanceOverride patch(SetOverrideRequest request) {

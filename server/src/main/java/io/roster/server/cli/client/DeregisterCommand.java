@@ -30,8 +30,11 @@ final class DeregisterCommand extends ServerCommand {
         boolean isUnconfirmed = false;
         DeregisterInstanceResponse answer = DeregisterInstanceResponse.getDefaultInstance();
         for (String spelling : spellings(server, key)) {
-            answer = deregister(server, key.toBuilder().setIp(spelling).build());
-            isUnconfirmed |= answer.getUnconfirmed();
+            // The deregistration of another spelling may have removed this one too.
+            if (spellings(server, key).contains(spelling)) {
+                answer = deregister(server, key.toBuilder().setIp(spelling).build());
+                isUnconfirmed |= answer.getUnconfirmed();
+            }
         }
         print(
                 answer.toBuilder().setUnconfirmed(isUnconfirmed).build(),
@@ -39,7 +42,7 @@ final class DeregisterCommand extends ServerCommand {
                 out);
     }
 
-    /** A deregistration needs the registered spelling. Under an address rule, the server finds the instance itself. */
+    /** A server of release 0.4 needs the registered spelling. Under an address rule, the server finds the instance itself. */
     private List<String> spellings(Connection server, InstanceKey key) {
         return InstanceArgument.registered(server, instance.service(), key).stream()
                 .filter(each -> InstanceArgument.isAmong(key, List.of(each.getCluster())))

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,25 @@ final class Spellings {
         }
         found.remove(key);
         return found;
+    }
+
+    /** The same for an address in any cluster. The keys have the cluster of the given one. */
+    List<InstanceKey> othersInAnyCluster(InstanceKey key) {
+        NavigableMap<Entry, Integer> present = counts;
+        if (present == null) {
+            return others(key);
+        }
+        InstanceKey canonical = key.canonical();
+        Set<InstanceKey> found = new LinkedHashSet<>(List.of(canonical));
+        Entry first = new Entry(new InstanceKey(canonical.ip(), key.port(), ""), "");
+        for (Entry each : present.tailMap(first).keySet()) {
+            if (!InstanceMatch.ADDRESS.isSame(each.canonical(), canonical)) {
+                break;
+            }
+            found.add(new InstanceKey(each.spelling(), key.port(), key.cluster()));
+        }
+        found.remove(key);
+        return List.copyOf(found);
     }
 
     /** A key, and then its {@link #others}. */

@@ -178,13 +178,15 @@ final class RequestHandlers {
             }
             case DEREGISTER -> {
                 InstanceKey key = context.decoder().key(body.ip, body.port, body.cluster);
+                List<InstanceKey> keys =
+                        context.shared().spellings().persistent(service, List.of(key), InstanceMatch.ADDRESS);
                 Ack<@Nullable Void> answer =
                         confirming(service, request.response().answeringDurable(DEREGISTERED));
                 // As for ephemeral instances, it is no error if there is none.
                 context.shared()
                         .execute(
                                 request.caller(),
-                                new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
+                                new DeregisterPersistentInstances(service, keys, InstanceMatch.ADDRESS),
                                 outcome -> answer.done(
                                         outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)
                                                 ? Outcome.applied(0, null)

@@ -151,7 +151,10 @@ final class ConnectSession {
             context.shared()
                     .execute(
                             caller,
-                            new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
+                            new DeregisterPersistentInstances(
+                                    service,
+                                    context.shared().spellings().persistent(service, keys, InstanceMatch.KEY),
+                                    InstanceMatch.KEY),
                             Ack.keyed(
                                     NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
                                     deregistered(id, service, level)));

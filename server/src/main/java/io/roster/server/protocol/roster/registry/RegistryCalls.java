@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The Registry service and its unary calls. Instances registered by these are kept alive by heartbeats. Thread: any. */
@@ -138,6 +139,11 @@ public final class RegistryCalls {
         return registry.instanceNames().leased(service, listed, caller.from());
     }
 
+    private List<ClaimKey> claims(
+            ServiceName service, InstanceKey sent, Caller caller, UnaryOperator<InstanceKey> listing) {
+        return shared.spellings().leased(service, sent, InstanceMatch.KEY, caller.from(), listing);
+    }
+
     private CompletableFuture<DeregisterInstanceResponse> deregisterInstance(
             DeregisterInstanceRequest request, Caller caller) {
         Ack.Level level = NativeDecoder.level(request.getAckLevel());
@@ -147,10 +153,17 @@ public final class RegistryCalls {
         boolean isPersistent = NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral());
 
         RegistryCommand<@Nullable Void> command = isPersistent
-                ? new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.KEY)
+                ? new DeregisterPersistentInstances(
+                        service,
+                        shared.spellings().persistent(service, List.of(key), InstanceMatch.KEY),
+                        InstanceMatch.KEY)
                 : new DeregisterInstances(
                         service,
-                        List.of(claim(service, registry.instanceNames().meant(service, key, caller.from()), caller)));
+                        claims(
+                                service,
+                                key,
+                                caller,
+                                each -> registry.instanceNames().meant(service, each, caller.from())));
         return execute(caller, command, level)
                 .thenCompose(outcome -> (level == Ack.Level.LOCAL
                                 ? CompletableFuture.completedFuture(true)
@@ -164,9 +177,11 @@ public final class RegistryCalls {
     private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
         ServiceName service = decoder.service(request.getService());
         shared.commands().authorize(caller, RecordHeartbeat.class, service);
-        InstanceKey key =
-                registry.instanceNames().listed(service, decoder.instanceKey(request.getInstance()), caller.from());
-        ClaimKey claim = claim(service, key, caller);
+        InstanceKey sent = decoder.instanceKey(request.getInstance());
+        ClaimKey claim = claims(
+                        service, sent, caller, each -> registry.instanceNames().listed(service, each, caller.from()))
+                .get(0);
+        InstanceKey key = claim.key();
         if (!AddressClients.mayRenew(shared.clients(), claim, caller.authenticatedName())) {
             throw RegistryException.notFound(
                     key + " of " + service + " was registered by another user, register again");

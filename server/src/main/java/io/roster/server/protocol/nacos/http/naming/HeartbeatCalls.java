@@ -4,21 +4,26 @@ package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
+import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.Registration;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
+import io.roster.server.text.Host;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Heartbeats over HTTP. Thread: any. */
@@ -31,12 +36,10 @@ final class HeartbeatCalls extends NacosCalls {
     private static final int NOT_REGISTERED = 20_404;
 
     private final InstanceCalls instances;
-    private final InstanceSearch search;
 
     HeartbeatCalls(HttpContext context, InstanceCalls instances) {
         super(context);
         this.instances = instances;
-        this.search = new InstanceSearch(context);
     }
 
     /** The answer to a heartbeat. */
@@ -98,7 +101,7 @@ final class HeartbeatCalls extends NacosCalls {
     /**
      * Records a heartbeat of the instance that an address has registered, whatever its cluster.
      *
-     * @param full the whole instance, if the heartbeat contains it
+     * @param sent the whole instance, if the heartbeat contains it
      * @param hasCluster whether the whole instance names its cluster; the instance then moves there
      * @param answer receives how often heartbeats must come, or null if the instance is not registered
      */
@@ -106,16 +109,21 @@ final class HeartbeatCalls extends NacosCalls {
             Exchange exchange,
             ServiceName service,
             InstanceKey given,
-            @Nullable Instance full,
+            @Nullable Instance sent,
             boolean hasCluster,
             Consumer<@Nullable Long> answer) {
-        InstanceKey address = registry.instanceNames().listed(service, given, exchange.from());
-        ClaimKey claim = registry.instanceNames().leased(service, address, exchange.from());
-        Instance present = AddressClients.mayRenew(
+        UnaryOperator<InstanceKey> listing = key -> registry.instanceNames().listed(service, key, exchange.from());
+        ClaimKey claim = shared.spellings()
+                .leased(service, given, InstanceMatch.ADDRESS, exchange.from(), listing)
+                .get(0);
+        Registration own = AddressClients.mayRenew(
                         shared.clients(), claim, exchange.caller().authenticatedName())
-                ? search.registeredBy(service, claim)
+                ? shared.spellings().find(service, claim, InstanceMatch.ADDRESS)
                 : null;
-        if (full != null && (present == null || (hasCluster && !present.key().equals(address)))) {
+        Instance present = own == null ? null : own.instance();
+        Instance full = sent == null || present == null ? sent : inSpellingOf(present, sent);
+        if (full != null
+                && (present == null || (hasCluster && !present.key().cluster().equals(given.cluster())))) {
             register(exchange, service, full, answer);
         } else if (present == null) {
             answer.accept(null);
@@ -139,6 +147,19 @@ final class HeartbeatCalls extends NacosCalls {
                         }
                     }));
         }
+    }
+
+    /** In its own spelling, a heartbeat would register a second instance. */
+    private static Instance inSpellingOf(Instance present, Instance sent) {
+        String ip = Objects.requireNonNullElse(present.sentIp(), present.key().ip());
+        InstanceKey key = sent.key();
+        return Host.same(ip, key.ip())
+                ? sent.like(
+                        new InstanceKey(ip, key.port(), key.cluster()),
+                        sent.weight(),
+                        sent.isEnabled(),
+                        sent.isHealthy())
+                : sent;
     }
 
     private void register(Exchange exchange, ServiceName service, Instance instance, Consumer<@Nullable Long> answer) {

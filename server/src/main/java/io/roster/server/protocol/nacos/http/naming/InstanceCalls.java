@@ -5,10 +5,12 @@ package io.roster.server.protocol.nacos.http.naming;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
@@ -99,10 +101,8 @@ final class InstanceCalls extends NacosCalls {
     /** Removes the instance that an address has registered for itself, whatever its cluster. */
     void deregister(Exchange exchange, ServiceName service) {
         boolean isEphemeral = exchange.parameters().flag("ephemeral", true);
-        InstanceKey key = search.meant(exchange, service, reader.key(exchange.parameters()));
-        String id =
-                registry.instanceNames().leased(service, key, exchange.from()).clientId();
-        Client client = shared.clients().find(id);
+        InstanceKey sent = reader.key(exchange.parameters());
+        InstanceKey key = search.meant(exchange, service, sent);
         Ack<@Nullable Void> answer = operator.deregistrations().confirming(service, exchange.whenDone(outcome -> {
             if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
                 answerWithoutRemoval(exchange, service, key);
@@ -112,10 +112,21 @@ final class InstanceCalls extends NacosCalls {
             }
         }));
         if (!isEphemeral) {
+            List<InstanceKey> keys = shared.spellings().persistent(service, List.of(key), InstanceMatch.ADDRESS);
             shared.execute(
-                    exchange.caller(),
-                    new DeregisterPersistentInstances(service, List.of(key), InstanceMatch.ADDRESS),
-                    answer);
+                    exchange.caller(), new DeregisterPersistentInstances(service, keys, InstanceMatch.ADDRESS), answer);
+            return;
+        }
+        List<ClaimKey> claims = shared.spellings()
+                .leased(
+                        service,
+                        sent,
+                        InstanceMatch.ADDRESS,
+                        exchange.from(),
+                        each -> search.meant(exchange, service, each));
+        Client client = shared.clients().find(claims.get(0).clientId());
+        if (claims.size() > 1) {
+            shared.execute(exchange.caller(), new DeregisterInstances(service, claims), answer);
         } else if (client == null) {
             answerWithoutRemoval(exchange, service, key);
         } else {
@@ -134,8 +145,8 @@ final class InstanceCalls extends NacosCalls {
                 exchange.data("ok");
                 return;
             }
-            if (claims.stream().noneMatch(claim -> claim.registration().hasSpelling(key.ip()))) {
-                // Another spelling may be the instance of another client.
+            if (found.registration().isLeased() && !found.registration().hasSpelling(key.ip())) {
+                // The address has registered it with another server, and other services with this one.
                 throw NacosError.notFound(InstanceSearch.text(service, key) + " is registered as "
                         + found.registration().instance().key().ip() + "; deregister it with that spelling");
             }

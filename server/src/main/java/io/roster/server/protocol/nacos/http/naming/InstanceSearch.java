@@ -2,15 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
-import io.roster.server.client.Client;
-import io.roster.server.client.ClientRegistration;
-import io.roster.server.core.command.ClaimKey;
-import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.core.state.Registration;
 import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
@@ -29,24 +24,6 @@ final class InstanceSearch extends NacosCalls {
 
     InstanceSearch(HttpContext context) {
         super(context);
-    }
-
-    /** The instance that an address has registered for itself, without overrides; null if there is none. */
-    @Nullable
-    Instance registeredBy(ServiceName service, ClaimKey leased) {
-        Client client = shared.clients().find(leased.clientId());
-        if (client == null) {
-            return null;
-        }
-        for (ClientRegistration registration : client.registrations()) {
-            if (registration instanceof Registration claim
-                    && InstanceMatch.ADDRESS.isSame(
-                            leased.key(), claim.instance().key())
-                    && claim.service().equals(service)) {
-                return claim.instance();
-            }
-        }
-        return null;
     }
 
     /**
