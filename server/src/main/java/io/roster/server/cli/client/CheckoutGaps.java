@@ -71,7 +71,7 @@ final class CheckoutGaps {
 
     private void check(Path root, GitIndex.Entry entry) {
         Path path = resolve(root, entry.path());
-        boolean isDirectory = entry.isSubmodule() || entry.path().endsWith("/") || path.equals(root);
+        boolean isDirectory = entry.isSubmodule() || entry.path().endsWith("/");
         if (gaps.size() == MAX_GAPS || !files.wouldRead(path, isDirectory)) {
             return;
         }
