@@ -37,7 +37,9 @@ public final class ConfigCheck {
         /** The author has chosen them for this content. */
         AUTHOR,
         /** They were saved with the content: the type text may be a default, and a data key fits the content. */
-        FILE
+        FILE,
+        /** The same for an export or a dump. A registry has accepted the content already. */
+        STORED
     }
 
     /**
@@ -112,7 +114,7 @@ public final class ConfigCheck {
             warnings.add(encryption);
         }
         Sentence conflict = ConflictMarkers.problem(content);
-        if (conflict != null && isStrict) {
+        if (conflict != null && isStrict && source != Source.STORED) {
             return new Result(attributes(), "", conflict, warnings);
         } else if (conflict != null) {
             warnings.add(conflict);
@@ -160,7 +162,7 @@ public final class ConfigCheck {
     /** Whether a syntax error is more than a warning. */
     public boolean rejectsSyntaxErrors() {
         boolean isDeclared = ConfigSyntax.isKnown(declaredType());
-        if (source == Source.FILE && given.type() != null) {
+        if (source != Source.AUTHOR && given.type() != null) {
             // An export must import again, also with a content that was stored as unchecked text.
             return isDeclared;
         }

@@ -14,6 +14,13 @@ public enum ConfigText implements Template {
     CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),
     BYTE_ORDER_MARK("the content starts with a byte order mark, which some applications cannot read"),
     MERGE_CONFLICT("an unresolved merge conflict starts here"),
+    READ_AS_REPOSITORY("{0} is read as a repository and not as a group"),
+    READ_AS_GROUP("{0} is read as a group; if it is a repository, import it into the group DEFAULT_GROUP"),
+    OTHER_NAMESPACE("the dump's namespace {0} is imported into {1}"),
+    ASSUMED_COLUMNS("the dump names no columns, so they are read in the order of Nacos; an md5 fits that order"),
+    ASSUMED_MYSQL("the dump does not show its dialect, so the backslashes in {0} are read as MySQL reads them; for"
+            + " PostgreSQL, add the first line SET standard_conforming_strings = on;"),
+    AND_MORE_CONFIGURATIONS("{0} and {1} more"),
     DATA_KEY_DROPPED("plain text replaces an encrypted configuration, and its data key is dropped"),
     SEALED_VALUES_DROPPED("the current content has sealed values, and the new one has none"),
     OLD_DATA_KEY("the configuration is encrypted, so clients will decrypt this text with the old data key");

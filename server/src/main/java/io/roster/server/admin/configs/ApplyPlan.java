@@ -169,7 +169,7 @@ final class ApplyPlan {
     }
 
     private ConfigAttributes.Patch checkSyntax(ConfigKey key, byte[] content, AppliedConfig.Builder effect) {
-        ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, true);
+        ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, ConfigCheck.Source.FILE, true);
         ConfigCheck.Result found = request.getForce() ? check.skip() : check.run();
         ConfigCheck.Result result = request.getWithPreviousContents() ? found : found.withoutContent();
         effect.setCheckedAs(result.checkedAs()).addAllWarnings(Sentences.texts(result.warnings()));

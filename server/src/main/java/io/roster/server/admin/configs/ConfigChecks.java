@@ -85,8 +85,13 @@ public final class ConfigChecks {
     }
 
     /** The check of a file. The caller runs it, on a thread that may work for long. */
-    public ConfigCheck ofFile(ConfigKey key, byte[] content, ConfigAttributes.Patch attributes, boolean isStrict) {
-        return new ConfigCheck(key.dataId(), content, attributes, current(key), ConfigCheck.Source.FILE, isStrict);
+    public ConfigCheck ofFile(
+            ConfigKey key,
+            byte[] content,
+            ConfigAttributes.Patch attributes,
+            ConfigCheck.Source source,
+            boolean isStrict) {
+        return new ConfigCheck(key.dataId(), content, attributes, current(key), source, isStrict);
     }
 
     /** A warning if a namespace does not exist yet, with the likely name. */

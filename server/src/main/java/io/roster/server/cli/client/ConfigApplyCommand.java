@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +78,7 @@ final class ConfigApplyCommand extends ServerCommand {
 
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
-        ConfigDirectory files =
-                ConfigDirectory.read(directory, group(), (entries, usual) -> appliedBefore(server, entries, usual));
+        ConfigDirectory files = ConfigDirectory.read(directory, group(), usual -> appliedBefore(server, usual));
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
             invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
@@ -122,11 +120,8 @@ final class ConfigApplyCommand extends ServerCommand {
     }
 
     /** Earlier releases published such files. To skip them now would let them go stale, or prune them. */
-    private Predicate<UsualFile> appliedBefore(
-            Connection server, List<ConfigDirectory.Entry> entries, List<UsualFile> usual) throws IOException {
-        Set<String> owned = entries.isEmpty()
-                ? owned(server, usual.get(0).group(), usual.get(0).dataId())
-                : owned(server, entries.get(0).group(), entries.get(0).dataId());
+    private Predicate<UsualFile> appliedBefore(Connection server, List<UsualFile> usual) throws IOException {
+        Set<String> owned = new PublishedBefore(server, namespace.name).applied(owner(), usual, takesOver);
         Predicate<UsualFile> isOwned = file -> owned.contains(file.group() + '/' + file.dataId());
         usual.stream()
                 .filter(isOwned)
@@ -137,7 +132,7 @@ final class ConfigApplyCommand extends ServerCommand {
 
     private void checkNothingToPrune(Connection server, ConfigDirectory files, List<String> gaps) throws IOException {
         ConfigDirectory.Entry first = files.entries().get(0);
-        Set<String> orphans = owned(server, first.group(), first.dataId());
+        Set<String> orphans = new PublishedBefore(server, namespace.name).owned(owner(), first.group(), first.dataId());
         files.entries().forEach(each -> orphans.remove(each.group() + '/' + each.dataId()));
         if (!orphans.isEmpty()) {
             throw new CommandException("nothing was changed: --prune would delete "
@@ -145,25 +140,6 @@ final class ConfigApplyCommand extends ServerCommand {
                     + ", but the checkout is incomplete: " + gaps.get(0) + ". If that path has no configurations,"
                     + " add it to " + FileFilter.IGNORE_FILE);
         }
-    }
-
-    /**
-     * The owner's configurations as GROUP/NAME. Only a dry run lists them, as those without a file. Its one file is
-     * invalid, so that no quota rejects it, and is named after a real one, which the user may read.
-     */
-    private Set<String> owned(Connection server, String group, String dataId) throws IOException {
-        ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
-                .setNamespace(namespace.name)
-                .setOwner(owner())
-                .setCheckOnly(true);
-        request.addFilesBuilder()
-                .setGroup(group)
-                .setDataId(dataId.substring(0, Math.min(dataId.length(), 200)) + ".roster-dry-run.json")
-                .setContent("{");
-        return send(server, request.build()).getConfigsList().stream()
-                .filter(each -> each.getEffect() == Effect.EFFECT_ORPHANED)
-                .map(ConfigApplyCommand::name)
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private ApplyConfigsRequest.Builder request(ConfigDirectory files) throws IOException {
@@ -184,7 +160,7 @@ final class ConfigApplyCommand extends ServerCommand {
         return request;
     }
 
-    private static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
+    static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
         try {
             return server.configs().apply(request);
         } catch (StatusRuntimeException failure) {
@@ -195,7 +171,7 @@ final class ConfigApplyCommand extends ServerCommand {
         }
     }
 
-    private static String name(AppliedConfig config) {
+    static String name(AppliedConfig config) {
         return config.getKey().getGroup() + '/' + config.getKey().getDataId();
     }
 

@@ -69,11 +69,10 @@ final class ConfigDirectory {
 
     /** Chooses the usual files of a repository that are configurations nevertheless. */
     interface Choice {
-        Choice NONE = (entries, usual) -> file -> false;
-        Choice ALL = (entries, usual) -> file -> true;
+        Choice ALL = usual -> file -> true;
 
         /** Is called only if there are usual files. */
-        Predicate<UsualFile> among(List<Entry> entries, List<UsualFile> usual) throws IOException;
+        Predicate<UsualFile> among(List<UsualFile> usual) throws IOException;
     }
 
     private ConfigDirectory(Path directory, Path root, String group) {
@@ -192,7 +191,7 @@ final class ConfigDirectory {
     }
 
     private void addUsualFiles(Choice choice) throws IOException {
-        Predicate<UsualFile> isWanted = usual.isEmpty() ? file -> false : choice.among(entries(), List.copyOf(usual));
+        Predicate<UsualFile> isWanted = usual.isEmpty() ? file -> false : choice.among(List.copyOf(usual));
         for (UsualFile file : usual) {
             if (isWanted.test(file)) {
                 add(target(file.path(), file.shown()), file.shown(), file.group(), file.dataId());

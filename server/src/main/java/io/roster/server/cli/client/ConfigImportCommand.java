@@ -80,9 +80,11 @@ final class ConfigImportCommand extends ServerCommand {
         if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
             // The attributes of an unpacked export name its original groups, so the server changes those.
             boolean isExport = Files.exists(Path.of(file, ConfigArchive.METADATA));
+            // Earlier releases imported files such as LICENSE. To skip them now would let them go stale.
             ConfigDirectory directory = isExport
                     ? ConfigDirectory.read(Path.of(file), "", ConfigDirectory.Choice.ALL)
-                    : ConfigDirectory.read(Path.of(file), group, ConfigDirectory.Choice.NONE);
+                    : ConfigDirectory.read(
+                            Path.of(file), group, usual -> new PublishedBefore(server, namespace.name)::exists);
             // A dump has groups of its own, too.
             request.setArchive(zip(directory)).setGroup(isExport || hasDump(directory) ? group : "");
             directory.leftOut().forEach(each -> leftOut.add(each.toString()));

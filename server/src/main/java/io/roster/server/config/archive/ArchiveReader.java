@@ -7,9 +7,12 @@ import static io.roster.server.config.archive.ConfigArchive.invalid;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import io.roster.server.work.Work;
 import java.io.ByteArrayInputStream;
@@ -23,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,8 @@ final class ArchiveReader {
     private static final Pattern JUNK =
             Pattern.compile("(?is)(.*/)?(__MACOSX/.*|\\.git/.*|\\.DS_Store|\\._[^/]*|desktop\\.ini|Thumbs\\.db)");
 
+    private static final Pattern OF_GIT = Pattern.compile("(?s)(.*/)?\\.git(/.*|ignore|keep|attributes|modules)");
+
     /** Longer than the longest group and dataId in a folder. */
     private static final int MAX_NAME = 1_024;
 
@@ -43,10 +49,11 @@ final class ArchiveReader {
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
     private final List<String> gitFiles = new ArrayList<>();
     private final boolean isFromGit;
+    private boolean hasFilesOfGit;
 
     ArchiveReader(byte[] archive) {
         ZipEntries zip = new ZipEntries(archive);
-        isFromGit = zip.hasCommitAsComment();
+        isFromGit = zip.isFromGit();
         int left = MAX_BYTES;
         for (int count = 1; zip.hasNext(); count++) {
             int maxBytes = left;
@@ -76,9 +83,12 @@ final class ArchiveReader {
         String name = EntryPaths.decoded(slashed.startsWith("./") ? slashed.substring(2) : slashed);
         if (name.length() > MAX_NAME) {
             leaveOut(name, "a name that is too long");
+            return;
         } else if (name.isEmpty() || name.endsWith("/")) {
             return;
-        } else if (JUNK.matcher(name).matches()) {
+        }
+        hasFilesOfGit |= OF_GIT.matcher(name).matches();
+        if (JUNK.matcher(name).matches()) {
             leaveOut(name, "a file of the system that has packed it");
             if (name.endsWith("/.git/HEAD")) {
                 gitFiles.add(name);
@@ -95,16 +105,18 @@ final class ArchiveReader {
     /** Reads it as Nacos does: each entry group/dataId is a configuration. */
     ConfigArchive.Content asExport() {
         remove(OuterFolder.ofExport(List.copyOf(entries.keySet())));
-        return content(items("", false), List.of());
+        return content(items("", false), ConfigCheck.Source.STORED, List.of());
     }
 
     /** Unless it is an export, only some of its files are configurations. It may also hold a dump. */
-    ConfigArchive.Content asFiles(ConfigArchive.Target target) {
-        OuterFolder folder = OuterFolder.of(
-                Stream.concat(entries.keySet().stream(), gitFiles.stream()).toList(), isFromGit);
+    ConfigArchive.Content asFiles(ConfigArchive.Target target, BiPredicate<String, String> exists) {
+        List<Sentence> warnings = new ArrayList<>();
+        OuterFolder folder = outerFolder(target.group(), exists, warnings);
         remove(folder);
         boolean isExport = entries.containsKey(ConfigArchive.METADATA) || entries.containsKey(ConfigArchive.APPS);
-        List<byte[]> dumps = isExport ? List.of() : removeOtherFiles();
+        boolean isFiltered =
+                !isExport && (folder.isRepository() || !target.group().isEmpty() || hasOtherFiles());
+        List<byte[]> dumps = isFiltered ? removeOtherFiles(target.group(), exists) : List.of();
         List<ConfigArchive.Item> items = items(target.group(), folder.isRepository());
         if (items.isEmpty() && dumps.size() > 1) {
             throw invalid(dumps.size() + " database dumps", "one of them; unzip the file");
@@ -113,11 +125,39 @@ final class ArchiveReader {
         } else if (!target.sourceNamespace().isEmpty()) {
             throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
         }
-        return content(
-                items,
-                folder.isRepository() && target.group().isEmpty()
-                        ? List.of(Text.shown(folder.prefix()) + " is read as a repository and not as a group")
-                        : List.of());
+        return content(items, isExport ? ConfigCheck.Source.STORED : ConfigCheck.Source.FILE, warnings);
+    }
+
+    private OuterFolder outerFolder(String commonGroup, BiPredicate<String, String> exists, List<Sentence> warnings) {
+        List<String> paths =
+                Stream.concat(entries.keySet().stream(), gitFiles.stream()).toList();
+        OuterFolder folder = OuterFolder.of(paths, isFromGit);
+        String name = OuterFolder.common(paths);
+        if (!commonGroup.isEmpty()) {
+            return folder;
+        } else if (!folder.isRepository()) {
+            if (folder.prefix().isEmpty() && (name.endsWith("-main/") || name.endsWith("-master/"))) {
+                warnings.add(ConfigText.READ_AS_GROUP.of(Text.shown(name)));
+            }
+            return folder;
+        }
+        String group = name.substring(0, name.length() - 1);
+        boolean isGroup = paths.stream().anyMatch(path -> exists.test(group, path.substring(name.length())));
+        warnings.add((isGroup ? ConfigText.READ_AS_GROUP : ConfigText.READ_AS_REPOSITORY).of(Text.shown(name)));
+        return isGroup ? OuterFolder.NONE : folder;
+    }
+
+    /** Without such a sign it may be an export: that of Nacos 1 has no attributes if it has no applications. */
+    private boolean hasOtherFiles() {
+        FileFilter filter = new FileFilter("");
+        return isFromGit
+                || hasFilesOfGit
+                || entries.entrySet().stream()
+                        .anyMatch(entry -> Work.run(() -> {
+                            String[] parts = entry.getKey().split("/", 2);
+                            return filter.of(parts[0], parts.length > 1) != FileFilter.Verdict.CONFIGURATION
+                                    || ConfigArchive.isDump(entry.getKey(), entry.getValue());
+                        }));
     }
 
     private void remove(OuterFolder folder) {
@@ -128,14 +168,15 @@ final class ArchiveReader {
     }
 
     /** Returns the database dumps among them. */
-    private List<byte[]> removeOtherFiles() {
+    private List<byte[]> removeOtherFiles(String commonGroup, BiPredicate<String, String> exists) {
         byte[] patterns = entries.remove(FileFilter.IGNORE_FILE);
         FileFilter filter = new FileFilter(patterns == null ? "" : text(FileFilter.IGNORE_FILE, patterns));
         List<byte[]> dumps = new ArrayList<>();
         new LinkedHashMap<>(entries).forEach((name, content) -> {
             Work.check();
             FileFilter.Verdict verdict = Work.run(() -> filter.of(name, false));
-            if (verdict != FileFilter.Verdict.CONFIGURATION) {
+            if (verdict != FileFilter.Verdict.CONFIGURATION
+                    && !Work.run(() -> wasImported(name, verdict, commonGroup, exists))) {
                 leaveOut(name, verdict.reason());
                 entries.remove(name);
             } else if (Work.run(() -> ConfigArchive.isDump(name, content))) {
@@ -145,6 +186,15 @@ final class ArchiveReader {
             }
         });
         return dumps;
+    }
+
+    /** With a common group, no release has imported hidden files and READMEs. */
+    private static boolean wasImported(
+            String path, FileFilter.Verdict verdict, String commonGroup, BiPredicate<String, String> exists) {
+        String[] parts = path.split("/", -1);
+        return commonGroup.isEmpty()
+                ? verdict != FileFilter.Verdict.EXCLUDED && parts.length == 2 && exists.test(parts[0], parts[1])
+                : verdict == FileFilter.Verdict.USUAL && exists.test(commonGroup, parts[parts.length - 1]);
     }
 
     /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
@@ -174,13 +224,14 @@ final class ArchiveReader {
         return items;
     }
 
-    private ConfigArchive.Content content(List<ConfigArchive.Item> items, List<String> warnings) {
+    private ConfigArchive.Content content(
+            List<ConfigArchive.Item> items, ConfigCheck.Source source, List<Sentence> warnings) {
         if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
                     "a zip file with entries group/dataId, or an import with a group for all files");
         }
-        return new ConfigArchive.Content(items, leftOut, warnings);
+        return new ConfigArchive.Content(items, source, leftOut, warnings, Sentence.EMPTY);
     }
 
     private static ConfigArchive.Item item(

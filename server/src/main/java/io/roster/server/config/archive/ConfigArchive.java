@@ -3,13 +3,16 @@
 package io.roster.server.config.archive;
 
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 
 /**
@@ -38,10 +41,21 @@ public final class ConfigArchive {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Item(String group, String dataId, byte[] content, ConfigAttributes.Patch attributes) {}
 
-    /** What an archive contains. */
-    public record Content(List<Item> items, List<LeftOut> leftOut, List<String> warnings) {
+    /**
+     * What an archive contains.
+     *
+     * @param conflict the place of a merge conflict outside of the configurations; empty if there is none
+     */
+    public record Content(
+            List<Item> items,
+            ConfigCheck.Source source,
+            List<LeftOut> leftOut,
+            List<Sentence> warnings,
+            Sentence conflict) {
+
+        /** Copies of stored configurations. */
         public Content(List<Item> items, List<LeftOut> leftOut) {
-            this(items, leftOut, List.of());
+            this(items, ConfigCheck.Source.STORED, leftOut, List.of(), Sentence.EMPTY);
         }
     }
 
@@ -73,13 +87,24 @@ public final class ConfigArchive {
         return Work.run(() -> new ArchiveReader(archive).asExport());
     }
 
-    /** The same for a file that may also be a packed directory, or a dump of MySQL or PostgreSQL. */
+    /** The same for a file that may also be a packed directory, or a dump of MySQL or PostgreSQL. The target is empty. */
     public static Content read(byte[] file, Target target) {
+        return read(file, target, (group, dataId) -> false);
+    }
+
+    /**
+     * The same for any target. Earlier releases have skipped fewer files and have known no repositories, so what they have
+     * imported keeps being imported under its name.
+     *
+     * @param exists whether the target has a configuration, by its group and name, which need not be valid
+     */
+    public static Content read(byte[] file, Target target, BiPredicate<String, String> exists) {
         if (!target.group().isEmpty()) {
             ConfigRules.group(target.group());
         }
-        return Work.run(() ->
-                ZipEntries.isZip(file) ? new ArchiveReader(file).asFiles(target) : new DumpReader(target).read(file));
+        return Work.run(() -> ZipEntries.isZip(file)
+                ? new ArchiveReader(file).asFiles(target, exists)
+                : new DumpReader(target).read(file));
     }
 
     /** Whether a file among others is a dump of Nacos's database, and no configuration. */

@@ -4,8 +4,11 @@ package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +22,9 @@ import java.util.stream.Collectors;
 
 /** Reads the configurations of one namespace from a dump of Nacos's database. Used once, by one thread. */
 final class DumpReader {
+    /** The configurations that one warning names. */
+    private static final int MAX_NAMED = 20;
+
     private final ConfigArchive.Target target;
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
 
@@ -40,10 +46,7 @@ final class DumpReader {
             throw ConfigArchive.invalid("more than 10 MiB after its updates", "several smaller dumps");
         }
         Map<String, List<Map<String, String>>> namespaces = dump.rows().stream()
-                .collect(Collectors.groupingBy(
-                        row -> value(row, "tenant_id", ServiceName.DEFAULT_NAMESPACE),
-                        TreeMap::new,
-                        Collectors.toList()));
+                .collect(Collectors.groupingBy(DumpReader::namespace, TreeMap::new, Collectors.toList()));
         String source = source(namespaces.keySet());
         List<ConfigArchive.Item> items = items(namespaces.getOrDefault(source, List.of()));
         if (items.isEmpty()) {
@@ -54,14 +57,29 @@ final class DumpReader {
         namespaces.forEach(
                 (name, rows) -> leaveOut("namespace " + name, "not the source namespace; rows: " + rows.size()));
         dump.relatedTables().forEach(table -> leaveOut("table " + table, "gray versions and tags are not imported"));
-        List<String> warnings = new ArrayList<>();
+        return new ConfigArchive.Content(
+                items, ConfigCheck.Source.STORED, leftOut, warnings(dump, source), dump.conflict());
+    }
+
+    private List<Sentence> warnings(DumpRows dump, String source) {
+        List<Sentence> warnings = new ArrayList<>();
         if (!source.equals(target.namespace()) && target.sourceNamespace().isEmpty()) {
-            warnings.add("the dump's namespace " + Text.shown(source) + " is imported into " + target.namespace());
+            warnings.add(ConfigText.OTHER_NAMESPACE.of(Text.shown(source), target.namespace()));
         }
         if (dump.hasAssumedColumns()) {
-            warnings.add("the dump names no columns, so they are read in the order of Nacos; an md5 fits that order");
+            warnings.add(ConfigText.ASSUMED_COLUMNS.of());
         }
-        return new ConfigArchive.Content(items, leftOut, warnings);
+        List<String> affected = dump.rowsInAssumedDialect().stream()
+                .filter(row -> namespace(row).equals(source))
+                .map(row -> Text.shown(group(row) + '/' + value(row, "data_id", "")))
+                .toList();
+        if (!affected.isEmpty()) {
+            int more = affected.size() - MAX_NAMED;
+            Sentence named = Sentence.join(", ", affected.subList(0, Math.min(affected.size(), MAX_NAMED)));
+            warnings.add(
+                    ConfigText.ASSUMED_MYSQL.of(more > 0 ? ConfigText.AND_MORE_CONFIGURATIONS.of(named, more) : named));
+        }
+        return warnings;
     }
 
     private static void checkIsText(String start) {
@@ -132,6 +150,10 @@ final class DumpReader {
                         row.get("effect"),
                         row.get("c_schema"),
                         value(row, "encrypted_data_key", "")));
+    }
+
+    private static String namespace(Map<String, String> row) {
+        return value(row, "tenant_id", ServiceName.DEFAULT_NAMESPACE);
     }
 
     private static String group(Map<String, String> row) {

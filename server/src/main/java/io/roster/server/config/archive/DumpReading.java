@@ -6,8 +6,8 @@ import io.roster.server.outcome.RegistryException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What one dialect makes of a dump: its rows, or why it cannot read them. */
@@ -15,10 +15,10 @@ record DumpReading(DumpRows dump, @Nullable RegistryException rejection) {
 
     /**
      * Reads a dump in its own dialect. A file without a mark of its dialect is read in both. If they disagree, the first
-     * of these decides: the md5 of a row, PostgreSQL's schema "public" or header, and
-     * that only one of them can read the file.
+     * of these decides: the md5 of a row, PostgreSQL's schema "public" or header, and that only one of them can read the
+     * file. If nothing decides and nothing speaks against MySQL, it is read as that, as all releases have done.
      *
-     * @throws RegistryException with INVALID_ARGUMENT if the file cannot be read, or if nothing decides
+     * @throws RegistryException with INVALID_ARGUMENT if the file cannot be read, or if its dialect is in doubt
      */
     static DumpRows read(byte[] file) {
         String script = new String(file, StandardCharsets.ISO_8859_1);
@@ -33,15 +33,44 @@ record DumpReading(DumpRows dump, @Nullable RegistryException rejection) {
         if (isMySql != isPostgreSql) {
             return (isMySql ? mySql : postgreSql).orReject();
         } else if (isMySql) {
-            throw ambiguous(mySql.dump.rows(), postgreSql.dump.rows());
+            throw ambiguous("some md5 values fit only MySQL, and others only PostgreSQL", mySql.dump, postgreSql.dump);
         } else if (postgreSql.dump.isInPublicSchema() || SqlDialect.hasPostgreSqlHeader(script)) {
             return postgreSql.orReject();
         } else if (mySql.rejection != null || postgreSql.rejection != null) {
             return (postgreSql.rejection == null ? postgreSql : mySql).orReject();
         } else if (!mySql.dump.rows().equals(postgreSql.dump.rows())) {
-            throw ambiguous(mySql.dump.rows(), postgreSql.dump.rows());
+            assumeMySql(mySql.dump, postgreSql.dump);
         }
         return mySql.dump;
+    }
+
+    private static void assumeMySql(DumpRows mySql, DumpRows postgreSql) {
+        if (mySql.isDoubleQuoted()) {
+            throw ambiguous("the table is in double quotes, which MySQL accepts only in ANSI mode", mySql, postgreSql);
+        }
+        // PostgreSQL's reading has the backslashes as they are written.
+        for (Map<String, String> row : rowsOnlyIn(postgreSql, mySql)) {
+            for (String literal : row.values()) {
+                int at = SqlEscapes.droppedByMySql(literal);
+                if (at >= 0) {
+                    String escape = literal.substring(at, literal.offsetByCodePoints(at, 2));
+                    throw ambiguous("MySQL would drop the backslash of " + escape, row);
+                }
+            }
+        }
+        List<Map<String, String>> affected = rowsOnlyIn(mySql, postgreSql);
+        if (affected.isEmpty()) {
+            throw ambiguous("MySQL would skip a row", mySql, postgreSql);
+        }
+        mySql.onAssumedDialect(affected);
+    }
+
+    private static List<Map<String, String>> rowsOnlyIn(DumpRows dump, DumpRows other) {
+        return IntStream.range(0, dump.rows().size())
+                .filter(i -> i >= other.rows().size()
+                        || !dump.rows().get(i).equals(other.rows().get(i)))
+                .mapToObj(dump.rows()::get)
+                .toList();
     }
 
     /** Both databases have a setting for backslashes, and the statement that sets it may have been cut off. */
@@ -86,17 +115,15 @@ record DumpReading(DumpRows dump, @Nullable RegistryException rejection) {
         return !theirs.containsAll(DumpRows.fittingMd5s(rows.subList(0, compared)));
     }
 
-    private static RegistryException ambiguous(List<Map<String, String>> some, List<Map<String, String>> others) {
-        int common = Math.min(some.size(), others.size());
-        int first = 0;
-        while (first < common && Objects.equals(some.get(first), others.get(first))) {
-            first++;
-        }
-        Map<String, String> row = (first < some.size() ? some : others).get(first);
+    private static RegistryException ambiguous(String cause, DumpRows mySql, DumpRows postgreSql) {
+        List<Map<String, String>> different = rowsOnlyIn(mySql, postgreSql);
+        return ambiguous(cause, (different.isEmpty() ? rowsOnlyIn(postgreSql, mySql) : different).get(0));
+    }
+
+    private static RegistryException ambiguous(String cause, Map<String, String> row) {
         return ConfigArchive.invalid(
-                "the dump does not show its dialect, and " + row.getOrDefault("group_id", "") + '/'
-                        + row.getOrDefault("data_id", "") + " differs in MySQL and PostgreSQL, which read backslashes"
-                        + " differently",
+                "the dialect is unclear: " + cause + "; " + row.getOrDefault("group_id", "") + '/'
+                        + row.getOrDefault("data_id", "") + " differs in MySQL and PostgreSQL",
                 "as the first line, SET NAMES utf8mb4; for MySQL, or SET standard_conforming_strings = on; for"
                         + " PostgreSQL");
     }

@@ -3,6 +3,8 @@
 package io.roster.server.config.archive;
 
 import io.roster.server.config.ContentDigest;
+import io.roster.server.text.ConfigText;
+import io.roster.server.text.Sentence;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,10 @@ final class DumpRows {
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
     private boolean isInPublicSchema;
+    private boolean isDoubleQuoted;
     private boolean hasAssumedColumns;
+    private List<Map<String, String>> rowsInAssumedDialect = List.of();
+    private Sentence conflict = Sentence.EMPTY;
 
     /** Each row's values by column. NULL is absent. */
     List<Map<String, String>> rows() {
@@ -48,9 +53,25 @@ final class DumpRows {
         return hasAssumedColumns;
     }
 
+    /** Whether the name of the table is in double quotes, which MySQL does not accept by default. */
+    boolean isDoubleQuoted() {
+        return isDoubleQuoted;
+    }
+
+    /** The rows that PostgreSQL would read differently, if nothing has shown that the dump is from MySQL. */
+    List<Map<String, String>> rowsInAssumedDialect() {
+        return rowsInAssumedDialect;
+    }
+
+    /** The place of the first merge conflict between statements; empty if there is none. */
+    Sentence conflict() {
+        return conflict;
+    }
+
     /** Notes that a table gets rows. */
     void onRows(SqlTokens.Name table) {
         isInPublicSchema |= table.name().equals(TABLE) && table.schema().equals("public");
+        isDoubleQuoted |= table.name().equals(TABLE) && table.isDoubleQuoted();
         if (RELATED.contains(table.name())) {
             relatedTables.add(table.name());
         }
@@ -58,6 +79,14 @@ final class DumpRows {
 
     void onAssumedColumns() {
         hasAssumedColumns = true;
+    }
+
+    void onAssumedDialect(List<Map<String, String>> affected) {
+        rowsInAssumedDialect = affected;
+    }
+
+    void onConflict(long line) {
+        conflict = ConfigText.AT_LINE.of(line, 1, ConfigText.MERGE_CONFLICT.of());
     }
 
     static boolean isImported(String column) {

@@ -92,6 +92,9 @@ final class DumpStatements {
         } else if (tokens.accept("sql_mode")) {
             setSqlMode();
         } else {
+            if (tokens.isConflictMarker() && dump.conflict().isEmpty()) {
+                dump.onConflict(tokens.line());
+            }
             tokens.take();
         }
     }

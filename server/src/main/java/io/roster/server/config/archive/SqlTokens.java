@@ -85,6 +85,11 @@ final class SqlTokens {
         return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equalsIgnoreCase(token);
     }
 
+    /** Whether Git's marker of a merge conflict begins here. No statement has it outside of a string. */
+    boolean isConflictMarker() {
+        return kind == Kind.SYMBOL && sql.startsWith("<<<<<<<", start);
+    }
+
     boolean isNumber() {
         return kind == Kind.WORD && text.chars().allMatch(Character::isDigit);
     }
@@ -115,16 +120,18 @@ final class SqlTokens {
     }
 
     /** A name in lower case, and the database or schema before it. Each is empty if it is missing. */
-    record Name(String schema, String name) {}
+    record Name(String schema, String name, boolean isDoubleQuoted) {}
 
     Name takeQualifiedName() {
         String schema;
         String name = "";
+        boolean isDoubleQuoted;
         do {
+            isDoubleQuoted = kind == Kind.DOUBLE_QUOTED;
             schema = name;
             name = kind == Kind.WORD || kind == Kind.BACKTICK_NAME || kind == Kind.DOUBLE_QUOTED ? take() : "";
         } while (accept("."));
-        return new Name(schema.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT));
+        return new Name(schema.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT), isDoubleQuoted);
     }
 
     /** Takes a name, and returns it in lower case and without its database. Empty if the token is no name. */
@@ -168,9 +175,16 @@ final class SqlTokens {
     }
 
     static RegistryException invalid(String script, int offset, String problem, String expected) {
-        long line =
-                1 + script.chars().limit(offset).filter(each -> each == '\n').count();
-        return ConfigArchive.invalid("line " + line + ": " + problem, expected);
+        return ConfigArchive.invalid("line " + line(script, offset) + ": " + problem, expected);
+    }
+
+    /** The line of the current token. It reads the script up to there. */
+    long line() {
+        return line(sql, start);
+    }
+
+    private static long line(String script, int offset) {
+        return 1 + script.chars().limit(offset).filter(each -> each == '\n').count();
     }
 
     /** Takes the string or number for a column, and decodes it. */

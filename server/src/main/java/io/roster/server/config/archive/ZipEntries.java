@@ -31,6 +31,9 @@ final class ZipEntries {
     private static final int HAS_UTF8_NAME = 1 << 11;
     private static final int ZIP64_FIELD = 1;
 
+    /** The id of the extended timestamp, and the length that it has with one time. */
+    private static final int MODIFICATION_TIME_FIELD = 0x0005_5455;
+
     private final byte[] bytes;
     private final ByteBuffer numbers;
     private int position;
@@ -47,8 +50,19 @@ final class ZipEntries {
         return file.length > 1 && file[0] == 'P' && file[1] == 'K';
     }
 
-    /** Whether the file ends with a comment that has the length of a commit's id, as git archive writes it. */
-    boolean hasCommitAsComment() {
+    /**
+     * Whether git archive has written the file. It puts the id of a commit into the comment. A tree has none, but the
+     * entries need version 1.0 and have the time of modification as their only extra field (Git's archive-zip.c).
+     */
+    boolean isFromGit() {
+        return hasCommitAsComment()
+                || (bytes.length > HEADER_BYTES
+                        && numbers.getChar(4) == 10
+                        && numbers.getChar(28) == 9
+                        && has(HEADER_BYTES + numbers.getChar(26), MODIFICATION_TIME_FIELD));
+    }
+
+    private boolean hasCommitAsComment() {
         return IntStream.of(40, 64)
                 .anyMatch(length -> bytes.length >= END_BYTES + length && has(bytes.length - length - END_BYTES, END));
     }

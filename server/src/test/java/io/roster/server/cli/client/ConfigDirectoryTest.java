@@ -31,7 +31,7 @@ class ConfigDirectoryTest {
             write(name, "1");
         }
         assertThat(read("")).containsExactly("DEFAULT_GROUP/a=1", "PAY/b=1");
-        assertThat(ConfigDirectory.read(folder, "", ConfigDirectory.Choice.NONE).leftOut())
+        assertThat(ConfigDirectory.read(folder, "", usual -> file -> false).leftOut())
                 .hasSize(2);
         write("x/y/c", "1");
         assertThatThrownBy(() -> read("")).hasMessageContaining("too deep");
@@ -81,7 +81,7 @@ class ConfigDirectoryTest {
     }
 
     private Stream<String> read(String group) throws IOException {
-        return ConfigDirectory.read(folder, group, ConfigDirectory.Choice.NONE).entries().stream()
+        return ConfigDirectory.read(folder, group, usual -> file -> false).entries().stream()
                 .map(each -> each.group() + '/' + each.dataId() + '=' + each.content());
     }
 

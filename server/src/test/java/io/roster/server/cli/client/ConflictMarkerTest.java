@@ -57,6 +57,35 @@ class ConflictMarkerTest {
     }
 
     @Test
+    void anExportAndADumpLoadWithAWarning(@TempDir Path folder) throws IOException {
+        server.nextNamespace();
+        server.run(0, "config put --force db.properties " + server.file(MERGE));
+        Path export = folder.resolve("export.zip");
+        server.run(0, "config export " + export);
+        Path ofNacos1 =
+                Files.write(folder.resolve("1.zip"), zip("DEFAULT_GROUP/db.properties", MERGE, ".meta.yml", ""));
+        Path dump = Files.writeString(folder.resolve("nacos.sql"), row("db.properties", MERGE));
+
+        for (Path file : List.of(export, ofNacos1, dump)) {
+            server.nextNamespace();
+            assertThat(server.run(0, "config import --dry-run " + file)).contains("merge conflict");
+            assertThat(server.run(0, "config import " + file)).contains("db.properties: line 2", "merge conflict");
+            assertThat(server.run(0, "config get db.properties")).isEqualTo(MERGE);
+        }
+    }
+
+    @Test
+    void aConflictBetweenTheStatementsOfADumpIsRejected(@TempDir Path folder) throws IOException {
+        server.nextNamespace();
+        Path dump = Files.writeString(
+                folder.resolve("nacos.sql"),
+                row("a", MERGE) + "<<<<<<< HEAD\n" + row("b", "1") + "=======\n" + row("c", "2") + ">>>>>>> feature\n");
+
+        assertThat(server.run(1, "config import " + dump)).contains("line 8", "merge conflict");
+        server.run(0, "config import --force " + dump);
+    }
+
+    @Test
     void theStrictCallsOfTheConsoleAreRejectedAndOthersGetAWarning() {
         String request = "{'key':{'dataId':'a.conf'},'content':'<<<<<<<\\na\\n=======\\n>>>>>>>'%s}";
 
@@ -65,6 +94,11 @@ class ConflictMarkerTest {
         assertThat(call(1, "StartRollout", "{'publish':" + request.formatted(",'strict':true") + '}'))
                 .contains("merge conflict");
         assertThat(call(0, "Config/Publish", request.formatted(""))).contains("revision", "merge conflict");
+    }
+
+    private static String row(String name, String content) {
+        return "INSERT INTO config_info (data_id, group_id, content) VALUES ('%s', 'DEFAULT_GROUP', '%s');\n"
+                .formatted(name, content);
     }
 
     private static String call(int exitCode, String method, String request) {

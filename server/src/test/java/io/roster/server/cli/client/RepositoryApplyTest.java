@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies and imports real Git repositories. */
@@ -142,6 +143,31 @@ class RepositoryApplyTest {
         assertThat(apply(0, "shop/config --prune")).contains("Applied 1 change");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2", "4"})
+    void aSplitIndexIsReadWithItsChanges(String version) throws Exception {
+        repository("pay", "fees.yaml");
+        repository("shop", "config/a.yaml", "config/b.yaml", "config/SHIP/c.yaml", "src/main.c");
+        for (int i = 0; i < 200; i++) {
+            write("shop/app/" + i, "The bitmaps of the index have runs of equal words.");
+        }
+        git("-C shop submodule add ../pay config/PAY");
+        git("-C shop add .");
+        git("-C shop commit -m more");
+        apply(0, "shop/config");
+        git("-C shop config splitIndex.maxPercentChange 100");
+        git("-C shop update-index --index-version " + version);
+        git("-C shop update-index --split-index");
+
+        git("-C shop sparse-checkout set --cone config");
+        git("-C shop rm config/b.yaml");
+        assertThat(apply(0, "shop/config --prune")).contains("Applied 1 change");
+        git("-C shop rm config/PAY");
+        assertThat(apply(0, "shop/config --prune")).contains("Applied 1 change");
+        git("-C shop sparse-checkout set --no-cone /config/a.yaml");
+        assertThat(apply(1, "shop/config --prune")).contains("c.yaml is omitted by a sparse checkout");
+    }
+
     @Test
     void aDamagedIndexPrunesNothing() throws Exception {
         repository("shop", "a.yaml", "b.yaml");
@@ -180,23 +206,70 @@ class RepositoryApplyTest {
         assertThat(all()).contains("a.yaml", "b.yaml").doesNotContain("LICENSE", ".md", "file", ".bak");
     }
 
-    @Test
-    void aZipFileOfGitHubIsImportedLikeItsDirectory() throws Exception {
-        repository("shop", "a.yaml");
-        git("-C shop archive --prefix=shop-config-main/ --output=../shop.zip HEAD");
+    @ParameterizedTest
+    @CsvSource({
+        "--prefix=shop-main/ HEAD, a.yaml, DEFAULT_GROUP",
+        "--prefix=shop-main/ HEAD:config, config/a.yaml, DEFAULT_GROUP",
+        "--prefix=shop/ HEAD:config, config/a.yaml config/PAY/b.yaml, DEFAULT_GROUP",
+        "--prefix=shop-new-prices/ HEAD, a.yaml README.md, DEFAULT_GROUP",
+        "HEAD, orders/a.yaml, orders",
+        "HEAD, PAY/a.yaml PAY/README.md, PAY"
+    })
+    void aZipFileOfGitIsImportedLikeItsDirectory(String arguments, String files, String group) throws Exception {
+        repository("shop", files.split(" ", -1));
+        git("-C shop archive --output=../shop.zip " + arguments);
 
         server.run(0, "config import " + folder.resolve("shop.zip"));
-        assertThat(all()).contains("DEFAULT_GROUP").doesNotContain("shop-config-main");
+        assertThat(all()).containsPattern(group + " +a.yaml").doesNotContain("shop", "README");
+    }
+
+    @Test
+    void whatAnEarlierImportPublishedKeepsBeingImported() throws Exception {
+        repository("shop", "a.yaml", "Dockerfile", "LICENSE");
+        git("-C shop archive --prefix=shop-main/ --output=../shop.zip HEAD");
+
+        for (String source : List.of("shop", "shop.zip --group DEFAULT_GROUP")) {
+            server.nextNamespace();
+            server.put("Dockerfile", "first");
+            server.run(0, "config import --existing replace " + folder + '/' + source);
+            assertThat(server.run(0, "config get Dockerfile")).startsWith("a: 1");
+            assertThat(all()).doesNotContain("LICENSE");
+        }
+        server.nextNamespace();
+        server.put("-g shop-main a.yaml", "a: 0");
+        assertThat(server.run(0, "config import --existing replace " + folder.resolve("shop.zip")))
+                .contains("shop-main/ is read as a group");
+        assertThat(server.run(0, "config get -g shop-main a.yaml")).startsWith("a: 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x.bak", "x_BACKUP_4711.json"})
+    void aManualDeletionOfSuchAFileIsAConflict(String name) throws Exception {
+        applyAsRelease04(name, "{}");
+        server.put("LICENSE", "published and deleted by hand");
+        write("shop/LICENSE", "never applied");
+        write("shop/a.yaml", "a: 1");
+        server.run(0, "config delete LICENSE");
+        server.run(0, "config delete " + name);
+
+        assertThat(apply(1, "shop --prune")).contains("deleted since the last apply");
+        assertThat(apply(0, "shop --prune --overwrite")).contains("Applied 2 changes");
+        assertThat(all()).contains(name).doesNotContain("LICENSE");
+    }
+
+    @Test
+    void suchAFileIsTakenOverWithTheOthers() throws Exception {
+        applyAsRelease04("x.bak", "first");
+        write("shop/x.bak", "second");
+        write("shop/a.yaml", "a: 1");
+
+        server.run(0, "config apply --owner moved --take-over " + folder.resolve("shop"));
+        assertThat(server.run(0, "config get x.bak")).isEqualTo("second");
     }
 
     @Test
     void aFileThatAnEarlierApplyPublishedKeepsBeingApplied() throws Exception {
-        write("shop/Jenkinsfile", "first");
-        server.run(
-                0,
-                ("call Config/Apply {'namespace':'" + server.namespace()
-                                + "','owner':'shop','files':[{'dataId':'Jenkinsfile','content':'first'}]}")
-                        .replace('\'', '"'));
+        applyAsRelease04("Jenkinsfile", "first");
         server.run(0, "call SetQuota {\"namespace\":\"" + server.namespace() + "\",\"configs\":1}");
         write("shop/LICENSE", "never published");
         assertThat(apply(0, "shop --prune")).contains("No changes.");
@@ -231,6 +304,13 @@ class RepositoryApplyTest {
         server.run(0, "config import " + folder.resolve("export"));
         server.run(0, "config import --group OTHER " + folder.resolve("dump"));
         assertThat(all()).contains("LICENSE").containsPattern("OTHER +dumped").doesNotContain("nacos.sql");
+    }
+
+    private void applyAsRelease04(String name, String content) throws IOException {
+        write("shop/" + name, content);
+        String request = "{'namespace':'%s','owner':'shop','files':[{'dataId':'%s','content':'%s'}]}"
+                .formatted(server.namespace(), name, content);
+        server.run(0, "call Config/Apply " + request.replace('\'', '"'));
     }
 
     private void shopWithSubmodule(String directory) throws Exception {

@@ -111,8 +111,36 @@ class DumpDialectTest {
 
     @Test
     void whatAContentSaysIsNoEvidence() {
-        assertThatThrownBy(() -> read(row("", "'`a` /*! ENGINE=x pg_catalog public. C:\\new'")))
-                .hasMessageContaining("G/a differs in MySQL and PostgreSQL");
+        assertThat(read(row("", "'`a` /*! ENGINE=x pg_catalog public. C:\\new'"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("does not show its dialect");
+    }
+
+    @Test
+    void aScriptWithoutEvidenceIsReadAsMySqlWithAWarning() {
+        String script = row(ONE_MD5, "'1'") + INSERT + "('b', 'G', '', 'x: \\\"^\\\\d\\\"\\ny: 1');";
+
+        assertThat(contents(script)).containsExactly("1", "x: \"^\\d\"\ny: 1");
+        assertThat(read(script).warnings())
+                .singleElement()
+                .asString()
+                .contains("read as MySQL", "G/b", "SET standard_conforming_strings = on;")
+                .doesNotContain("G/a");
+        assertThat(read("SET NAMES utf8mb4;" + script).warnings()).isEmpty();
+        assertThat(read(row("", "'no backslash'")).warnings()).isEmpty();
+    }
+
+    @Test
+    void aScriptThatMySqlWouldDamageOrRejectMustNameItsDialect() {
+        assertThatThrownBy(() -> read(row("", "'phone: ^1\\d{10}$'")))
+                .hasMessageContaining("G/a differs in MySQL and PostgreSQL")
+                .hasMessageContaining("MySQL would drop the backslash of \\d")
+                .hasMessageContaining("SET NAMES utf8mb4;")
+                .hasMessageContaining("SET standard_conforming_strings = on;");
+        assertThatThrownBy(() -> read(row("", "'C:\\new'").replace("config_info", "\"config_info\"")))
+                .hasMessageContaining("double quotes");
     }
 
     @Test
@@ -123,17 +151,14 @@ class DumpDialectTest {
                 .containsExactly("phone: ^1\\d{10}$", "x\\ty");
         assertThat(contents(row(PATH_MD5, "'C:\\\\new\\\\table\\\\'") + other))
                 .containsExactly("C:\\new\\table\\", "x\ty");
-        assertThatThrownBy(() -> read(row(ONE_MD5, "'1'") + other))
-                .hasMessageContaining("G/b differs in MySQL and PostgreSQL")
-                .hasMessageContaining("SET NAMES utf8mb4;")
-                .hasMessageContaining("SET standard_conforming_strings = on;");
     }
 
     @Test
     void rowsOfBothDialectsInOneFileAreRejected() {
         assertThatThrownBy(() -> read(row("98a43663af2857ae4a5756bb397f75a4", "'phone: ^1\\d{10}$'") + INSERT
                         + "('b', 'G', '" + PATH_MD5 + "', 'C:\\\\new\\\\table\\\\');"))
-                .hasMessageContaining("differs in MySQL and PostgreSQL");
+                .hasMessageContaining("differs in MySQL and PostgreSQL")
+                .hasMessageContaining("md5");
     }
 
     @Test

@@ -90,6 +90,7 @@ class DumpReaderTest {
         assertThat(read(dump, "prod", "").leftOut()).singleElement().asString().contains("namespace dev");
         assertThatThrownBy(() -> read(dump, "public", "")).hasMessageContaining("dev, prod");
         assertThat(read(INSERT + "('a','G','dev','1')", "public", "").warnings())
+                .map(Object::toString)
                 .containsExactly("the dump's namespace dev is imported into public");
     }
 

@@ -35,7 +35,12 @@ class PackedRepositoryTest {
     void otherFoldersStayGroups() throws IOException {
         assertThat(names(zip("PAY/README.md", "x", "PAY/.gitkeep", "", "PAY/a", "1"), ""))
                 .containsExactly("PAY/a");
+        assertThat(names(zip("PAY/.gitignore", "x", "PAY/a", "1"), "")).containsExactly("PAY/a");
         assertThat(names(zip("db-master/a", "1"), "")).containsExactly("db-master/a");
+        assertThat(read(zip("db-master/a", "1"), "", "").warnings())
+                .singleElement()
+                .asString()
+                .contains("db-master/ is read as a group", "DEFAULT_GROUP");
         assertThat(names(zip("shop/README.md", "x", "shop/PAY/a", "1"), "")).containsExactly("PAY/a");
     }
 
@@ -53,7 +58,7 @@ class PackedRepositoryTest {
                 ".editorconfig"
             })
     void theUsualFilesAreLeftOutAndNamed(String name) throws IOException {
-        ConfigArchive.Content content = read(zip("G/a", "1", "G/" + name, ""), "", "");
+        ConfigArchive.Content content = read(zip("G/a", "1", "G/" + name, ""), "G", "");
 
         assertThat(content.items()).hasSize(1);
         assertThat(content.leftOut()).singleElement().asString().contains(name);
@@ -62,13 +67,20 @@ class PackedRepositoryTest {
     @ParameterizedTest
     @ValueSource(strings = {"license", "license.properties", "changelog.xml", "readme-service.yaml", "prompt.adoc"})
     void similarNamesAreConfigurations(String name) throws IOException {
-        assertThat(names(zip("G/" + name, "1"), "")).containsExactly("G/" + name);
+        assertThat(names(zip("G/" + name, "1"), "G")).containsExactly("G/" + name);
     }
 
     @Test
     void anExportAndTheNacosApiSkipNothing() throws IOException {
         assertThat(names(zip("G/LICENSE", "1", ".meta.yml", ""), "")).containsExactly("G/LICENSE");
         assertThat(ConfigArchive.read(zip("G/LICENSE", "1")).items()).hasSize(1);
+    }
+
+    @Test
+    void groupsWithoutASignOfARepositoryLoadCompletely() throws IOException {
+        assertThat(names(zip("G/.env", "1", "G/Dockerfile", "1", "H/a.bak", "1"), ""))
+                .containsExactly("G/.env", "G/Dockerfile", "H/a.bak");
+        assertThat(names(zip("README.md", "x", "G/a", "1", "G/a.bak", "1"), "")).containsExactly("G/a");
     }
 
     @ParameterizedTest

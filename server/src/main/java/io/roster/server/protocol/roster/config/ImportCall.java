@@ -19,17 +19,20 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
+import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.work.Work;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The call Config.Import. Thread: any that may work for long. */
@@ -46,17 +49,25 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
             default -> ConfigTransfers.Existing.REFUSE;
         };
         ConfigChange change = configs.change(caller, ConfigRules.message(request.getMessage()));
+        Predicate<ConfigKey> readable = configs.readable(caller);
         ConfigArchive.Content content = ConfigArchive.read(
                 request.getArchive().toByteArray(),
-                new ConfigArchive.Target(namespace, request.getGroup(), request.getSourceNamespace()));
+                new ConfigArchive.Target(namespace, request.getGroup(), request.getSourceNamespace()),
+                (group, dataId) -> exists(new ConfigKey(namespace, group, dataId), readable));
+        if (!content.conflict().isEmpty() && request.getStrict() && !request.getForce()) {
+            throw RegistryException.invalidText(
+                    "archive",
+                    CommonText.DETAIL.of("archive", CommonText.EXPECTED.of(content.conflict(), ConfigText.FORCE.of())));
+        }
         ConfigTransfers.Plan plan =
                 configs.transfers().plan(caller, namespace, content.items(), existing, change, IMPORT);
         String fingerprint = fingerprint(plan);
         if (!request.getExpectedPlan().isEmpty() && !request.getExpectedPlan().equals(fingerprint)) {
             throw RegistryException.aborted("configurations have changed since the dry run (expected: a new dry run)");
         }
-        List<Sentence> warnings = Stream.concat(
-                        content.warnings().stream().map(Sentence::of),
+        List<Sentence> warnings = Streams.concat(
+                        Stream.of(content.conflict()).filter(conflict -> !conflict.isEmpty()),
+                        content.warnings().stream(),
                         checks.namespaceWarnings(caller, namespace).stream())
                 .toList();
         ImportConfigsResponse.Builder response = ImportConfigsResponse.newBuilder()
@@ -68,7 +79,8 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
         Work.execute(() -> Streams.forEachPair(
                 content.items().stream(),
                 plan.effects().stream(),
-                (item, planned) -> Work.execute(() -> response.addConfigs(checked(request, item, planned)))));
+                (item, planned) ->
+                        Work.execute(() -> response.addConfigs(checked(request, content.source(), item, planned)))));
         if (request.getCheckOnly() && request.getStrict() && !plan.isRefused()) {
             configs.all().checkQuotas(plan.commands());
         }
@@ -79,6 +91,11 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
                 : configs.transfers()
                         .publish(caller, namespace, plan, IMPORT)
                         .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    private boolean exists(ConfigKey key, Predicate<ConfigKey> readable) {
+        ConfigEntry entry = configs.all().find(key);
+        return entry != null && entry.current() != null && readable.test(key);
     }
 
     /** Equal on all members. If this one is behind, the conditions of the commands reject the import. */
@@ -105,13 +122,16 @@ record ImportCall(ConfigOperations configs, ConfigChecks checks, NativeDecoder d
     }
 
     private ImportedConfig checked(
-            ImportConfigsRequest request, ConfigArchive.Item item, ConfigTransfers.Imported planned) {
+            ImportConfigsRequest request,
+            ConfigCheck.Source source,
+            ConfigArchive.Item item,
+            ConfigTransfers.Imported planned) {
         ConfigCheck check = switch (planned.effect()) {
             case ADDED, REPLACED ->
-                checks.ofFile(planned.key(), item.content(), item.attributes(), request.getStrict());
+                checks.ofFile(planned.key(), item.content(), item.attributes(), source, request.getStrict());
             // These replace nothing and reach no application.
             case SKIPPED, UNCHANGED ->
-                new ConfigCheck(item.dataId(), item.content(), item.attributes(), null, ConfigCheck.Source.FILE, false);
+                new ConfigCheck(item.dataId(), item.content(), item.attributes(), null, source, false);
         };
         ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
         if (!request.getCheckOnly()) {
