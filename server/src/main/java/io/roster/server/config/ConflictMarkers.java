@@ -33,11 +33,21 @@ final class ConflictMarkers {
             } else if (size > 0 && isSeparated[size]) {
                 return ConfigText.AT_LINE.of(opened[size], 1, ConfigText.MERGE_CONFLICT.of());
             }
-            while (position < content.length && content[position++] != '\n') {
-                // Goes to the next line.
-            }
+            position = nextLine(content, position);
         }
         return null;
+    }
+
+    private static int nextLine(byte[] content, int start) {
+        int end = start;
+        while (!isLineEnd(content, end)) {
+            end++;
+        }
+        return end + 1 < content.length && content[end] == '\r' && content[end + 1] == '\n' ? end + 2 : end + 1;
+    }
+
+    private static boolean isLineEnd(byte[] content, int at) {
+        return at == content.length || content[at] == '\n' || content[at] == '\r';
     }
 
     private static boolean hasByteOrderMark(byte[] content) {
@@ -58,7 +68,11 @@ final class ConflictMarkers {
             end++;
         }
         int size = end - start;
-        boolean isEnded = end == content.length || content[end] == '\n' || content[end] == '\r';
+        int rest = end;
+        while (rest < content.length && (content[rest] == ' ' || content[rest] == '\t')) {
+            rest++;
+        }
+        boolean isEnded = isLineEnd(content, rest);
         boolean hasLabel = !isEnded && content[end] == ' ';
         // Long lines of these characters without a label are a banner.
         boolean isMarker = first == '=' ? isEnded : hasLabel || (isEnded && size == USUAL_SIZE);

@@ -15,12 +15,22 @@ class ConflictMarkersTest {
             strings = {
                 "<<<<<<< HEAD\na\n=======\nb\n>>>>>>> feature",
                 "\uFEFF<<<<<<< HEAD\r\n=======\r\n>>>>>>> 1a2b3c (a message)\r\n",
+                "<<<<<<< HEAD\ra\r=======\rb\r>>>>>>> feature\r",
+                "<<<<<<< HEAD \na \n======= \t\nb \n>>>>>>> feature \n",
                 "<<<<<<< ours\na\n||||||| base\nb\n=======\nc\n>>>>>>> theirs\n",
                 "<<<<<<<<<< HEAD\nTitle\n=======\n==========\n>>>>>>>>>> feature\n",
                 "<<<<<<< HEAD\n=======\n<<<<<<< HEAD\n>>>>>>> feature\n"
             })
     void findsACompleteSet(String content) {
         assertThat(ConflictMarkers.problem(content.getBytes(UTF_8))).asString().startsWith("line 1, column 1: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void countsEachLineEndOnce(String end) {
+        String content = String.join(end, "a", "", "<<<<<<< HEAD", "=======", ">>>>>>> feature");
+
+        assertThat(ConflictMarkers.problem(content.getBytes(UTF_8))).asString().startsWith("line 3, ");
     }
 
     @ParameterizedTest

@@ -46,6 +46,9 @@ final class IgnorePatterns {
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
+            if (line.startsWith("<<<<<<<")) {
+                throw invalid(", line " + number + " starts a merge conflict", "the patterns of one side");
+            }
             if (line.contains("[") || line.contains("\\") || line.contains("\0")) {
                 throw invalid(", line " + number + " is unsupported", "UTF-8 text with names, /, *, ?, ** and !");
             }

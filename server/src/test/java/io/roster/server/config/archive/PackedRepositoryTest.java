@@ -119,6 +119,8 @@ class PackedRepositoryTest {
     void unsupportedAndCostlyPatternsAreRejected() {
         assertThatThrownBy(() -> read(zip(".rosterignore", "a\n[bc]", "G/a", "1"), "", ""))
                 .hasMessageContaining(".rosterignore, line 2");
+        assertThatThrownBy(() -> read(zip(".rosterignore", "<<<<<<< HEAD\na\n=======\n>>>>>>> b", "G/b", "1"), "", ""))
+                .hasMessageContaining(".rosterignore, line 1 starts a merge conflict");
 
         String[] entries = Stream.concat(
                         Stream.of(".rosterignore", ("*" + "a".repeat(100) + "b\n").repeat(500)),
