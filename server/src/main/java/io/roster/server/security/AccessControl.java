@@ -32,6 +32,7 @@ public final class AccessControl implements AutoCloseable {
     private final @Nullable SingleSignOn signOn;
     private final Authenticator authenticator;
     private final OpenCalls openCalls;
+    private final PolledSubscriptions polled;
 
     /** Null if authentication is off. Set once, before other threads use this object. */
     private @Nullable AccountEditor editor;
@@ -41,6 +42,7 @@ public final class AccessControl implements AutoCloseable {
         this.signOn = tokens == null ? null : new SingleSignOn(users::directory, tokens, audit, nowMs);
         this.authenticator = new Authenticator(users, tokens, () -> signOn().issuers(), audit, wallMs);
         this.openCalls = new OpenCalls(authenticator::standing);
+        this.polled = new PolledSubscriptions(authenticator::standing, nowMs);
         // First, so that the stream of a revoked caller ends as unauthenticated.
         users.onChange(openCalls::endRevoked);
     }
@@ -162,6 +164,10 @@ public final class AccessControl implements AutoCloseable {
     /** Where each stream and waiting poll must be added, so that a revocation ends it. */
     public OpenCalls openCalls() {
         return openCalls;
+    }
+
+    public PolledSubscriptions polled() {
+        return polled;
     }
 
     /** Revokes logins; FAILED_PRECONDITION if authentication is off. */

@@ -11,6 +11,7 @@ import io.roster.server.security.Principal;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,9 @@ record AuthFilter(AccessControl access) {
      */
     void call(Exchange exchange, Router.Route route) {
         exchange.guard(() -> {
+            if (callWithOutdatedLogin(exchange, route)) {
+                return;
+            }
             if (access.isOn() && route.permission() == Permission.OPTIONAL) {
                 authenticateIfPossible(exchange, route);
             } else if (access.isOn() && route.permission() != Permission.NONE) {
@@ -66,6 +70,32 @@ record AuthFilter(AccessControl access) {
                 proceed(exchange, route, null);
             }
         });
+    }
+
+    /** See {@link Router#acceptOutdatedLogin}. Returns false if the route accepts none, or the request has none. */
+    private boolean callWithOutdatedLogin(Exchange exchange, Router.Route route) {
+        Predicate<Exchange> continues = route.continues();
+        String token = continues != null && access.isOn() ? route.api().token(exchange) : null;
+        Principal outdated = token == null ? null : access.authenticator().outdatedLogin(token);
+        if (continues == null || token == null || outdated == null) {
+            return false;
+        }
+        Caller caller = access.caller(outdated, exchange.from());
+        exchange.authenticated(caller, access.openCalls());
+        boolean isContinued;
+        try {
+            exchange.decode(route);
+            isContinued = continues.test(exchange);
+        } catch (HttpError | RegistryException malformed) {
+            isContinued = false;
+        }
+        if (!isContinued) {
+            // Throws and audits the same rejection as on all other routes.
+            authenticateToken(exchange, token);
+        }
+        access.authorizeCall(caller, route.permission(), exchange.action());
+        route.call().answer(exchange);
+        return true;
     }
 
     /** Wrong credentials count as none: some clients would repeat a refused request without a pause. */

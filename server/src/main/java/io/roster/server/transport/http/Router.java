@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -48,13 +50,25 @@ public final class Router {
      * @param permission what the caller needs
      * @param isShort whether the call needs only microseconds, so that an event loop may run it
      * @param parameter a parameter from the path: its name and value, or null
+     * @param continues see {@link #acceptOutdatedLogin}; null if the route needs a current login
      */
     record Route(
             HttpApi api,
             Permission permission,
             RequestCall call,
             boolean isShort,
-            Map.@Nullable Entry<String, String> parameter) {}
+            Map.@Nullable Entry<String, String> parameter,
+            @Nullable Predicate<Exchange> continues) {
+
+        Route(
+                HttpApi api,
+                Permission permission,
+                RequestCall call,
+                boolean isShort,
+                Map.@Nullable Entry<String, String> parameter) {
+            this(api, permission, call, isShort, parameter, null);
+        }
+    }
 
     /**
      * @param unknown answers requests for paths without a route
@@ -88,6 +102,18 @@ public final class Router {
     /** Adds a route whose call and answer need only microseconds. An event loop runs them, without a change of threads. */
     public void addShort(String method, String path, HttpApi api, Permission permission, RequestCall call) {
         exact.computeIfAbsent(path, key -> new HashMap<>()).put(method, new Route(api, permission, call, true, null));
+    }
+
+    /**
+     * Lets a route that was added accept an outdated login token, as a stream outlives its login.
+     *
+     * @param continues whether a decoded request only continues what its user has. It must not respond. Any other request
+     *     is rejected as on all routes.
+     */
+    public void acceptOutdatedLogin(String method, String path, Predicate<Exchange> continues) {
+        Map<String, Route> methods = Objects.requireNonNull(exact.get(path), path);
+        Route route = Objects.requireNonNull(methods.get(method), method);
+        methods.put(method, new Route(route.api(), route.permission(), route.call(), route.isShort(), null, continues));
     }
 
     /** Adds a route for all GET requests whose path has a prefix; the rest of the path becomes a parameter. */

@@ -9,6 +9,7 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.RequestCall;
 import io.roster.server.transport.http.Router;
+import java.util.function.Predicate;
 
 /**
  * Adds the routes of one API version below one path. The service of a request is decoded once; the caller is authorized
@@ -94,6 +95,12 @@ public final class RouteGroup {
     /** Adds a route for all paths with a prefix; the rest of the path becomes a parameter. */
     public RouteGroup getBelow(String prefix, String parameter, Permission permission, RequestCall call) {
         router.addPrefix(base + prefix, parameter, api, permission, withBefore(call));
+        return this;
+    }
+
+    /** See {@link Router#acceptOutdatedLogin}. */
+    public RouteGroup acceptOutdatedLogin(String method, String path, Predicate<Exchange> continues) {
+        router.acceptOutdatedLogin(method, base + path, continues);
         return this;
     }
 

@@ -36,6 +36,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -68,6 +69,9 @@ final class ConfigCalls extends NacosCalls {
 
     /** Of an entry: dataId, group, MD5 and namespace. */
     private static final int MAX_FIELDS = 4;
+
+    /** All that a listener sends to read its configuration. Other parameters turn the request into a search or an export. */
+    private static final Set<String> OF_PLAIN_READ = Set.of("dataId", "group", "tenant", "accessToken");
 
     private static final char FIELD = 2;
     private static final char ENTRY = 1;
@@ -149,6 +153,16 @@ final class ConfigCalls extends NacosCalls {
                 exchange.send(200, "text/plain;charset=UTF-8", content.bytes());
             }
         });
+    }
+
+    /** Whether a request of version 1 only reads a configuration that its user listens to. */
+    boolean isReadOfListener(Exchange exchange) {
+        return OF_PLAIN_READ.containsAll(exchange.parameters().values().keySet())
+                && access.polled().has(exchange.caller(), subscription(reader.configKey(exchange.parameters())));
+    }
+
+    private static String[] subscription(ConfigKey key) {
+        return new String[] {"config", key.namespace(), key.group(), key.dataId()};
     }
 
     private static String encode(String text) {
@@ -268,8 +282,7 @@ final class ConfigCalls extends NacosCalls {
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
             // A content that is not decrypted yet is compared while this poll is held, or by the next one.
-            if (configs.delivery()
-                    .mustRead(exchange.caller(), configs.all().resolve(key, client), each.md5(), () -> {})) {
+            if (polls.mustRead(exchange.caller(), configs.all().resolve(key, client), each.md5(), () -> {})) {
                 changed.append(each.answer());
             }
         });
@@ -298,7 +311,7 @@ final class ConfigCalls extends NacosCalls {
         }));
     }
 
-    /** Reads what the client has, without the configurations that the caller may not read. */
+    /** Reads what the client has, without the configurations that the caller may not read or begin to listen to. */
     private Map<ConfigKey, ConfigPolls.Listened> read(Exchange exchange) {
         Map<ConfigKey, ConfigPolls.Listened> all = new LinkedHashMap<>();
         Predicate<ConfigKey> readable = configs.readable(exchange.caller());
@@ -329,7 +342,7 @@ final class ConfigCalls extends NacosCalls {
                 // No configuration can have this name; the client must hear of all others nevertheless.
                 continue;
             }
-            if (readable.test(key)) {
+            if (readable.test(key) && access.polled().onPoll(exchange.caller(), subscription(key))) {
                 // The client finds its listener by exactly these texts.
                 String answer = encode(fields[0]) + "%02" + encode(fields[1])
                         + (fields.length > 3 ? "%02" + encode(tenant) : "") + "%01";

@@ -71,6 +71,12 @@ final class ConfigPolls {
         readers.put(client, true);
     }
 
+    /** A withheld secret counts as unchanged: after the failed read, the client would poll again at once. */
+    boolean mustRead(Caller caller, ResolvedConfig wanted, String md5, Runnable compareAgain) {
+        return configs.delivery().mustRead(caller, wanted, md5, compareAgain)
+                && !configs.delivery().withholds(caller, wanted);
+    }
+
     private void addAbsent(Poll poll) {
         long nowNs = System.nanoTime();
         if (nowNs - cleanedNs > ABSENT_NS) {
@@ -185,9 +191,7 @@ final class ConfigPolls {
         @Override
         public void onChange(ConfigKey key) {
             String md5 = Objects.requireNonNull(listened.get(key)).md5();
-            if (!hasEnded
-                    && configs.delivery()
-                            .mustRead(caller, configs.all().resolve(key, client), md5, () -> onChange(key))) {
+            if (!hasEnded && mustRead(caller, configs.all().resolve(key, client), md5, () -> onChange(key))) {
                 answer(key);
             }
         }

@@ -27,7 +27,9 @@ public final class ConfigRoutes {
         ConfigServerCalls configServer = new ConfigServerCalls(context);
         new RouteGroup(router, contextPath + "/v1/cs", NacosApi.VERSION_1, context)
                 .post("/configs/listener", OPTIONAL, config::listen)
+                .acceptOutdatedLogin("POST", "/configs/listener", anyPoll -> true)
                 .get("/configs", READ_ANY, configAdmin::getOrSearch)
+                .acceptOutdatedLogin("GET", "/configs", config::isReadOfListener)
                 .post("/configs", WRITE, configAdmin::publishOrImport)
                 .delete("/configs", WRITE, configAdmin::remove)
                 .get("/configs/listener", OPERATE_ANY, configListeners::ofConfig)

@@ -16,6 +16,7 @@ import io.roster.server.protocol.nacos.http.call.HttpContext;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
+import io.roster.server.security.Standing;
 import io.roster.server.text.Host;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -98,8 +99,33 @@ final class HeartbeatCalls extends NacosCalls {
         });
     }
 
+    /** Whether a heartbeat names an instance that its caller may keep alive. */
+    boolean isOfOwnInstance(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        ServiceName service = reader.service(parameters);
+        String json = parameters.find(BEAT);
+        InstanceKey given = json == null || json.equals(NacosDecoder.NULL)
+                ? reader.key(parameters)
+                : reader.instance(parameters, read(json)).key();
+        return ownRegistration(exchange, service, claim(exchange, service, given)) != null;
+    }
+
+    private ClaimKey claim(Exchange exchange, ServiceName service, InstanceKey given) {
+        UnaryOperator<InstanceKey> listing = key -> registry.instanceNames().listed(service, key, exchange.from());
+        return shared.spellings()
+                .leased(service, given, InstanceMatch.ADDRESS, exchange.from(), listing)
+                .get(0);
+    }
+
+    private @Nullable Registration ownRegistration(Exchange exchange, ServiceName service, ClaimKey claim) {
+        return AddressClients.isOf(shared.clients(), claim, exchange.caller().authenticatedName())
+                ? shared.spellings().find(service, claim, InstanceMatch.ADDRESS)
+                : null;
+    }
+
     /**
-     * Records a heartbeat of the instance that an address has registered, whatever its cluster.
+     * Records a heartbeat of the instance that an address has registered, whatever its cluster. With an outdated login, a
+     * heartbeat registers and changes nothing.
      *
      * @param sent the whole instance, if the heartbeat contains it
      * @param hasCluster whether the whole instance names its cluster; the instance then moves there
@@ -112,10 +138,21 @@ final class HeartbeatCalls extends NacosCalls {
             @Nullable Instance sent,
             boolean hasCluster,
             Consumer<@Nullable Long> answer) {
-        UnaryOperator<InstanceKey> listing = key -> registry.instanceNames().listed(service, key, exchange.from());
-        ClaimKey claim = shared.spellings()
-                .leased(service, given, InstanceMatch.ADDRESS, exchange.from(), listing)
-                .get(0);
+        ClaimKey claim = claim(exchange, service, given);
+        if (access.authenticator().standing(exchange.caller()) != Standing.CURRENT) {
+            Registration kept = ownRegistration(exchange, service, claim);
+            if (kept == null) {
+                answer.accept(null);
+            } else {
+                renew(
+                        exchange,
+                        service,
+                        new ClaimKey(claim.clientId(), kept.instance().key()),
+                        null,
+                        answer);
+            }
+            return;
+        }
         Registration own = AddressClients.mayRenew(
                         shared.clients(), claim, exchange.caller().authenticatedName())
                 ? shared.spellings().find(service, claim, InstanceMatch.ADDRESS)
@@ -131,22 +168,29 @@ final class HeartbeatCalls extends NacosCalls {
             // The application has registered the instance as unhealthy; in Nacos a heartbeat makes it healthy.
             register(exchange, service, present.withHealthy(true), answer);
         } else {
-            shared.execute(
-                    exchange.caller(),
-                    new RecordHeartbeat(
-                            service,
-                            new ClaimKey(claim.clientId(), present.key()),
-                            () -> instances.client(exchange, service, present.key())),
-                    exchange.whenDone(outcome -> {
-                        if (!outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                            answer.accept(outcome.result().intervalMs());
-                        } else if (full == null) {
-                            answer.accept(null);
-                        } else {
-                            register(exchange, service, full, answer);
-                        }
-                    }));
+            renew(exchange, service, new ClaimKey(claim.clientId(), present.key()), full, answer);
         }
+    }
+
+    /** @param full is registered if the instance has just been removed */
+    private void renew(
+            Exchange exchange,
+            ServiceName service,
+            ClaimKey claim,
+            @Nullable Instance full,
+            Consumer<@Nullable Long> answer) {
+        shared.execute(
+                exchange.caller(),
+                new RecordHeartbeat(service, claim, () -> instances.client(exchange, service, claim.key())),
+                exchange.whenDone(outcome -> {
+                    if (!outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
+                        answer.accept(outcome.result().intervalMs());
+                    } else if (full == null) {
+                        answer.accept(null);
+                    } else {
+                        register(exchange, service, full, answer);
+                    }
+                }));
     }
 
     /** In its own spelling, a heartbeat would register a second instance. */

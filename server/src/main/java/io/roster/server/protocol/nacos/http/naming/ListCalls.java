@@ -43,8 +43,10 @@ final class ListCalls extends NacosCalls {
         Parameters parameters = exchange.parameters();
         String clusters = parameters.text("clusters", "");
         View view = reader.view(parameters, clusters);
-        // A browser cannot receive datagrams. A web page could direct them to another program of its visitor.
-        int udpPort = exchange.isFromBrowser() ? 0 : parameters.number("udpPort", 0, 0, 65_535);
+        int udpPort = udpPort(exchange);
+        if (udpPort > 0) {
+            boolean unused = access.polled().onPoll(exchange.caller(), subscription(service));
+        }
         if (udpPort > 0 && shared.startupGrace().mayMissMostInstances()) {
             throw shared.startupGrace().refusal();
         }
@@ -59,6 +61,21 @@ final class ListCalls extends NacosCalls {
                     subscriber.reporting(parameters.text("clientIP", ""), ""),
                     snapshot.revision());
         }
+    }
+
+    /** Whether a request of version 1 continues a subscription of its user. */
+    boolean isOfSubscriber(Exchange exchange) {
+        return udpPort(exchange) > 0
+                && access.polled().has(exchange.caller(), subscription(reader.service(exchange.parameters())));
+    }
+
+    /** A browser cannot receive datagrams. A web page could direct them to another program of its visitor. */
+    private static int udpPort(Exchange exchange) {
+        return exchange.isFromBrowser() ? 0 : exchange.parameters().number("udpPort", 0, 0, 65_535);
+    }
+
+    private static String[] subscription(ServiceName service) {
+        return new String[] {"service", service.namespace(), service.group(), service.name()};
     }
 
     /** Version 2. */

@@ -68,7 +68,8 @@ public final class NamingRoutes {
         version.ofShortCalls()
                 .post("/instance", WRITE, instances::register)
                 .delete("/instance", WRITE, instances::deregister)
-                .put("/instance/beat", WRITE, heartbeats::heartbeat);
+                .put("/instance/beat", WRITE, heartbeats::heartbeat)
+                .acceptOutdatedLogin("PUT", "/instance/beat", heartbeats::isOfOwnInstance);
         administration(version)
                 .patch("/instance", OPERATE, instances::patch)
                 .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
@@ -103,6 +104,7 @@ public final class NamingRoutes {
     private void version1(RouteGroup v1) {
         instancesAndServices(v1);
         v1.get("/instance/list", READ, lists::list)
+                .acceptOutdatedLogin("GET", "/instance/list", lists::isOfSubscriber)
                 .get("/instance/statuses", PER_REQUEST, statuses::list)
                 .get("/service/list", READ_ANY, catalog::names)
                 .get("/service/names", READ_ANY, catalog::search)
@@ -132,16 +134,22 @@ public final class NamingRoutes {
     private void version3(RouteGroup v3) {
         v3.ofShortCalls()
                 .post("/instance", WRITE, this::registerOrHeartbeat)
+                .acceptOutdatedLogin(
+                        "POST", "/instance", exchange -> isHeartbeat(exchange) && heartbeats.isOfOwnInstance(exchange))
                 .delete("/instance", WRITE, instances::deregister);
         v3.get("/instance/list", READ, lists::listBare);
     }
 
     private void registerOrHeartbeat(Exchange exchange, ServiceName service) {
-        if (exchange.parameters().flag("heartBeat", false)) {
+        if (isHeartbeat(exchange)) {
             heartbeats.heartbeatOfForm(exchange, service);
         } else {
             instances.register(exchange, service);
         }
+    }
+
+    private static boolean isHeartbeat(Exchange exchange) {
+        return exchange.parameters().flag("heartBeat", false);
     }
 
     private void version3Admin(RouteGroup v3) {
