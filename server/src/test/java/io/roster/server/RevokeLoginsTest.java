@@ -9,6 +9,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ChangePasswordRequest;
+import io.roster.proto.v1.DeleteUserRequest;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.RevokeLoginsRequest;
@@ -19,15 +20,18 @@ import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.fixture.Ports;
+import io.roster.server.security.Accounts;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,11 +50,7 @@ class RevokeLoginsTest extends Sites {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        Path users = new UsersText()
-                .user("ann", "read *")
-                .token(operator, "operator", "operate *")
-                .token(writer, "writer", "write *", "operate public")
-                .in(folder.resolve("users.json"));
+        Path users = writeUsers(new UsersText().user("ann", "read *"));
         Path key = Files.writeString(folder.resolve("token.key"), SecretKeys.newKey());
         settings = Map.of(Setting.USERS, users, Setting.TOKEN_KEY, key, Setting.LEAVE_GRACE, 0);
     }
@@ -94,6 +94,98 @@ class RevokeLoginsTest extends Sites {
     }
 
     @Test
+    void aUserWhoIsPutBackInTheFileHasNoEarlierLoginsOnAnyMember() throws Exception {
+        List<Site> members = cluster(List.of(Ports.free(), Ports.free()), settings);
+        String before = logIn(members.get(0));
+
+        writeUsers(new UsersText());
+        members.forEach(member -> awaitUser(member, false));
+        writeUsers(new UsersText().user("ann", "read *"));
+        members.forEach(member -> awaitUser(member, true));
+
+        for (Site member : members) {
+            assertRevoked(member, before);
+        }
+    }
+
+    @Test
+    void aRemovalFromTheFileIsARevocationAfterARestart() throws Exception {
+        Site first = site("data", settings);
+        String before = logIn(first);
+
+        writeUsers(new UsersText());
+        awaitUser(first, false);
+        Site.eventually(() -> assertThat(accounts(first).revocations().all()).isNotEmpty());
+        first.close();
+        writeUsers(new UsersText().user("ann", "read *"));
+
+        Site site = site("data", settings);
+        assertRevoked(site, before);
+        watch(site, logIn(site)).next();
+    }
+
+    @Test
+    void aDeletionIsARevocationAfterARestart() throws Exception {
+        writeUsers(new UsersText());
+        Site first = site("data", settings).as(operator);
+        first.operator()
+                .setUser(SetUserRequest.newBuilder()
+                        .setName("ann")
+                        .setPassword("secret")
+                        .build());
+        String hash = Objects.requireNonNull(accounts(first).find("ann")).secret();
+        String before = logIn(first);
+
+        first.operator()
+                .deleteUser(DeleteUserRequest.newBuilder().setName("ann").build());
+        first.close();
+        writeUsers(new UsersText().user("ann", hash, List.of("read *")));
+
+        Site site = site("data", settings);
+        assertRevoked(site, before);
+        watch(site, logIn(site)).next();
+    }
+
+    @Test
+    void aUserWhoHasMovedToTheFileKeepsItsLogins() throws Exception {
+        writeUsers(new UsersText());
+        Site first = site("data", settings).as(operator);
+        first.operator()
+                .setUser(SetUserRequest.newBuilder()
+                        .setName("ann")
+                        .setPassword("secret")
+                        .build());
+        first.close();
+        writeUsers(new UsersText().user("ann", "read *"));
+        Site site = site("data", settings).as(operator);
+        String token = logIn(site);
+
+        site.operator().deleteUser(DeleteUserRequest.newBuilder().setName("ann").build());
+
+        watch(site, token).next();
+    }
+
+    @Test
+    void aUserWhoWasRemovedWhileNoServerRanCanBeRevoked() throws Exception {
+        Site first = site("data", settings);
+        String before = logIn(first);
+        first.close();
+        writeUsers(new UsersText());
+        Site site = site("data", settings);
+
+        assertThat(site.roster(
+                        "user",
+                        "revoke",
+                        "ann",
+                        "--token-file=" + Files.writeString(folder.resolve("token"), operator.secret())))
+                .contains("There is no user ann at present");
+        writeUsers(new UsersText().user("ann", "read *"));
+        awaitUser(site, true);
+
+        assertRevoked(site, before);
+    }
+
+    @Test
     void aNewPasswordSaysHowToEndTheStreams() throws IOException {
         Site site = site("data", settings).as(operator);
         SetUserRequest.Builder bob = SetUserRequest.newBuilder().setName("bob");
@@ -112,6 +204,30 @@ class RevokeLoginsTest extends Sites {
                                 .build())
                         .getNotice())
                 .endsWith("roster user revoke ann");
+    }
+
+    private Path writeUsers(UsersText users) throws IOException {
+        Path next = users.token(operator, "operator", "operate *")
+                .token(writer, "writer", "write *", "operate public")
+                .in(folder.resolve("next.json"));
+        return Files.move(next, folder.resolve("users.json"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static Accounts accounts(Site site) {
+        return site.admin().context().access().editor().accounts();
+    }
+
+    private static void awaitUser(Site site, boolean isPresent) {
+        Site.eventually(() -> assertThat(site.admin().context().access().principals().stream()
+                        .anyMatch(each -> each.name().equals("ann")))
+                .isEqualTo(isPresent));
+    }
+
+    private static void assertRevoked(Site site, String token) {
+        assertThat(Peer.at("127.0.0.1")
+                        .http(site.port(), "GET /nacos/v1/ns/instance/list?serviceName=orders&accessToken=" + token))
+                .startsWith("HTTP/1.1 403")
+                .contains("was revoked");
     }
 
     private static String logIn(Site site) {

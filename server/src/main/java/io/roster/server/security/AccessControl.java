@@ -81,8 +81,8 @@ public final class AccessControl implements AutoCloseable {
             access.audit.changedByServer("ReloadUsers", "the users file", List.of());
         });
         watch.onEachCheck(() -> access.signOn().issuers().refreshKeys());
-        access.editor = new AccountEditor(
-                file, Objects.requireNonNull(access.logins), access.users::directory, access.users::store);
+        watch.onEachCheck(access.users::saveRemovals);
+        access.editor = new AccountEditor(file, Objects.requireNonNull(access.logins), access.users);
         return access;
     }
 

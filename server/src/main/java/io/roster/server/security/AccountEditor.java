@@ -28,25 +28,21 @@ public final class AccountEditor {
 
     private final UsersEditor file;
     private final LoginService logins;
-    private final Supplier<UserDirectory> directory;
-    private final Supplier<AccountStore> store;
+    private final KnownUsers users;
 
     /**
      * @param file changes the users file
      * @param logins checks and hashes passwords
-     * @param directory all principals
      */
-    AccountEditor(
-            UsersEditor file, LoginService logins, Supplier<UserDirectory> directory, Supplier<AccountStore> store) {
+    AccountEditor(UsersEditor file, LoginService logins, KnownUsers users) {
         this.file = file;
         this.logins = logins;
-        this.directory = directory;
-        this.store = store;
+        this.users = users;
     }
 
     /** The durable accounts and roles. */
     public Accounts accounts() {
-        return store.get().accounts();
+        return users.store().accounts();
     }
 
     /**
@@ -56,7 +52,7 @@ public final class AccountEditor {
      * @param host the address of the client without the port
      */
     public CompletableFuture<Void> changePassword(String user, String oldPassword, String newPassword, String host) {
-        User checked = directory.get().user(user);
+        User checked = users.directory().user(user);
         return logins.verify(user, oldPassword, host)
                 .thenCompose(known -> replacePassword(new Caller(known, host), "ChangePassword", checked, newPassword));
     }
@@ -68,7 +64,7 @@ public final class AccountEditor {
      * @throws RegistryException if the caller has no password on this server
      */
     public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
-        return replacePassword(caller, action, directory.get().user(caller.authenticatedName()), password);
+        return replacePassword(caller, action, users.directory().user(caller.authenticatedName()), password);
     }
 
     /** Replaces only the password that the user had when the request came: a waiting change must not undo a reset. */
@@ -173,17 +169,18 @@ public final class AccountEditor {
         return retried(() -> new AccountCommand.PutAccount(change.apply(existing(name, PrincipalView.Kind.USER))));
     }
 
-    /** Removes a user; NOT_FOUND if there is none with this name in the durable data. */
+    /** Removes a user and revokes its logins; NOT_FOUND if there is none with this name in the durable data. */
     public CompletableFuture<Void> deleteUser(String name) {
         return retried(() -> {
-            existing(name, PrincipalView.Kind.USER);
-            return new AccountCommand.RemoveAccount(name);
-        });
+                    existing(name, PrincipalView.Kind.USER);
+                    return new AccountCommand.RemoveAccount(name);
+                })
+                .thenCompose(done -> users.onDeleted(name));
     }
 
     /** Adds a token and returns it. Fails with INVALID_ARGUMENT if the name or a grant cannot be used. */
     public CompletableFuture<ApiToken> createToken(String name, List<Grant> grants) {
-        if (store.get() == AccountStore.NONE) {
+        if (users.store() == AccountStore.NONE) {
             return file.createToken(name, grants);
         }
         ApiToken token = ApiToken.random();
@@ -227,7 +224,7 @@ public final class AccountEditor {
     /** Throws FAILED_PRECONDITION for a user of an issuer or of the LDAP directory. */
     public void checkLocal(String name) {
         int end = name.indexOf('#');
-        if (end >= 0 && directory.get().hasProvider(name.substring(0, end))) {
+        if (end >= 0 && users.directory().hasProvider(name.substring(0, end))) {
             throw RegistryException.precondition(Text.shown(name)
                     + " belongs to an identity provider (expected: a change there, or of its rules in the users file)");
         }
@@ -243,7 +240,7 @@ public final class AccountEditor {
         if (account != null && account.kind() == kind) {
             return account;
         }
-        boolean isInFile = account == null && directory.get().find(name) != null;
+        boolean isInFile = account == null && users.directory().find(name) != null;
         throw isInFile
                 ? RegistryException.precondition(ErrorText.IN_USERS_FILE.of(name))
                 : RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(
@@ -252,7 +249,7 @@ public final class AccountEditor {
 
     private void checkNew(String name) {
         checkName(name);
-        if (directory.get().find(name) != null) {
+        if (users.directory().find(name) != null) {
             throw RegistryException.precondition(
                     find(name) == null ? ErrorText.IN_USERS_FILE_ALREADY.of(name) : ErrorText.EXISTS_ALREADY.of(name));
         }
@@ -311,7 +308,7 @@ public final class AccountEditor {
     }
 
     private CompletableFuture<Void> execute(AccountCommand command) {
-        return Futures.<@Nullable Void>applied(ack -> store.get().execute(command, ack))
+        return Futures.<@Nullable Void>applied(ack -> users.store().execute(command, ack))
                 .thenRun(() -> {});
     }
 }

@@ -3,18 +3,22 @@
 package io.roster.server.security;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link UserDirectory} that is in force: the users file together with the durable accounts. Thread: any.
+ * Keeps the {@link UserDirectory} that is in force: the users file together with the durable accounts. The removal
+ * of a user revokes its logins, unless the other of the two still has the name. Thread: any.
  */
 final class KnownUsers {
 
     private static final Logger log = LoggerFactory.getLogger(KnownUsers.class);
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final RemovedUsers removed =
+            new RemovedUsers(new LoginRevoker(this::directory, this::store, Issuers.NONE)::revoke);
 
     /** What the users file contains. Guarded by this object's lock. */
     private UserDirectory ofFile = new UserDirectory();
@@ -40,10 +44,35 @@ final class KnownUsers {
     /** Puts a content of the users file in force. */
     void use(UserDirectory file) {
         log.info("loaded {} users, tokens and certificates", file.size());
+        List<String> gone;
         synchronized (this) {
+            gone = ofFile.usersMissingIn(file)
+                    .filter(name -> store.accounts().find(name) == null)
+                    .toList();
+            gone.forEach(name -> removed.add(name, store.accounts().revocations()));
             ofFile = file;
         }
         update();
+        for (String name : gone) {
+            var unused = removed.save(name);
+        }
+    }
+
+    /** This server has deleted a durable user. Completes when it has tried to store the revocation. */
+    CompletableFuture<Void> onDeleted(String name) {
+        synchronized (this) {
+            if (ofFile.user(name) != null) {
+                return CompletableFuture.completedFuture(null);
+            }
+            removed.add(name, store.accounts().revocations());
+        }
+        update();
+        return removed.save(name);
+    }
+
+    /** Tries again to store the revocations of removed users. Does not block. */
+    void saveRemovals() {
+        removed.retry();
     }
 
     /** Follows the durable accounts from now on. */
@@ -62,7 +91,8 @@ final class KnownUsers {
 
     private void update() {
         synchronized (this) {
-            UserDirectory next = ofFile.with(store.accounts());
+            Accounts durable = store.accounts();
+            UserDirectory next = ofFile.with(durable, removed.notIn(durable.revocations()));
             directory
                     .passwordsChangedIn(next)
                     .forEach(user -> log.info("a password was changed. {}", LoginRevoker.afterPasswordChange(user)));

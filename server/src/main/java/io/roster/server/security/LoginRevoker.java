@@ -30,21 +30,30 @@ public final class LoginRevoker {
                 + " password has leaked, end them with: roster user revoke " + user;
     }
 
-    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Nothing tells which subjects exist. */
+    /**
+     * Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Nothing tells which subjects exist. A local user
+     * may be absent, since it may be put back.
+     */
     public CompletableFuture<Void> revokeUser(String name) {
         UserDirectory known = directory.get();
         String provider = Principal.providerOf(name);
-        if (provider.isEmpty() && known.user(name) == null) {
+        if (provider.isEmpty() && !Principal.isName(name)) {
             return CompletableFuture.failedFuture(
-                    known.find(name) == null
-                            ? RegistryException.notFound(ErrorText.NO_USER_TO_REVOKE.of(Text.shown(name)))
-                            : RegistryException.precondition(ErrorText.HAS_NO_LOGINS.of(name)));
+                    RegistryException.notFound(ErrorText.NO_USER_TO_REVOKE.of(Text.shown(name))));
+        }
+        if (known.user(name) == null && known.find(name) != null) {
+            return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.HAS_NO_LOGINS.of(name)));
         }
         if (!provider.isEmpty() && !IdentityProvider.isSubject(name.substring(provider.length() + 1))) {
             return CompletableFuture.failedFuture(
                     RegistryException.invalid("user", Text.shown(name), "PROVIDER#SUBJECT"));
         }
         return provider.isEmpty() ? revoke(name) : revokeAt(provider, known.revokedAs(name));
+    }
+
+    /** Whether a name is local, and no user has it now. */
+    public boolean isAbsent(String name) {
+        return Principal.providerOf(name).isEmpty() && directory.get().user(name) == null;
     }
 
     /** Revokes the logins of all users of an issuer or of the LDAP directory. */
@@ -59,7 +68,7 @@ public final class LoginRevoker {
                         RegistryException.notFound(ErrorText.NO_SUCH_PROVIDER.of(Text.shown(provider))));
     }
 
-    private CompletableFuture<Void> revoke(String name) {
+    CompletableFuture<Void> revoke(String name) {
         // Positive, and so small that the sum of two is an exact number in JSON.
         long mark = ThreadLocalRandom.current().nextLong(1, 1L << 52);
         long atMs = issuers.timeAtMs(Principal.providerOf(name), System.currentTimeMillis());

@@ -39,10 +39,16 @@ final class UserDirectory {
     private @Nullable LdapProvider ldap;
     private String fileDigest = "";
     private Accounts durableData = Accounts.NONE;
+    private Map<String, Integer> unsavedRemovals = Map.of();
 
-    /** This directory and the durable accounts. If both have a name, the durable account has no effect. */
-    UserDirectory with(Accounts durable) {
+    /**
+     * This directory and the durable accounts. If both have a name, the durable account has no effect.
+     *
+     * @param removals see {@link RemovedUsers#notIn}
+     */
+    UserDirectory with(Accounts durable, Map<String, Integer> removals) {
         UserDirectory all = new UserDirectory();
+        all.unsavedRemovals = removals;
         all.ldap = ldap;
         all.durableData = durable;
         all.fileDigest = fileDigest;
@@ -77,7 +83,7 @@ final class UserDirectory {
 
     /** See {@link Revocations#mark}. */
     long mark(String user) {
-        return durableData.revocations().mark(revokedAs(user));
+        return durableData.revocations().mark(revokedAs(user)) + unsavedRemovals.getOrDefault(user, 0);
     }
 
     /** The name of a user in a {@link Revocation}. All spellings of an LDAP user have the same one. */
@@ -97,6 +103,10 @@ final class UserDirectory {
             return next != null
                     && !next.hash().equals(Objects.requireNonNull(user(name)).hash());
         });
+    }
+
+    Stream<String> usersMissingIn(UserDirectory later) {
+        return users.keySet().stream().filter(name -> later.user(name) == null);
     }
 
     String fileDigest() {

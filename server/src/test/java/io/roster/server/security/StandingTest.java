@@ -42,12 +42,15 @@ class StandingTest {
     private final MemoryAccounts store = new MemoryAccounts();
     private final ECKey key = new ECKeyGenerator(Curve.P_256).keyID("key").generate();
     private final AccessControl access;
+    private final Path users;
+    private long nowMs;
     private long wallMs = System.currentTimeMillis();
 
     /** Applies commands at once. Like a member that catches up, it can report them late. */
     private static final class MemoryAccounts implements AccountStore {
         private volatile Accounts accounts = Accounts.NONE;
         private Runnable listener = () -> {};
+        private boolean hasQuorum = true;
 
         @Override
         public Accounts accounts() {
@@ -56,6 +59,10 @@ class StandingTest {
 
         @Override
         public void execute(AccountCommand command, Ack<@Nullable Void> ack) {
+            if (!hasQuorum) {
+                ack.done(Outcome.refused(RegistryException.unavailable("no quorum")));
+                return;
+            }
             accounts = accounts.after(command, 1);
             listener.run();
             ack.done(Outcome.applied(1, null));
@@ -69,7 +76,7 @@ class StandingTest {
 
     StandingTest(@TempDir Path folder) throws IOException, JOSEException {
         Files.writeString(folder.resolve("keys.json"), new JWKSet(key).toString());
-        Path users = Files.writeString(folder.resolve("users.json"), """
+        users = Files.writeString(folder.resolve("users.json"), """
                 {"users": [{"name": "ann", "password": "HASH", GRANTS}, {"name": "bob", "password": "HASH", GRANTS}],
                  "certificates": [{"name": "gateway", "subject": "CN=gateway", GRANTS}],
                  "issuers": [{"name": "k8s", "issuer": "urn:cluster", "audience": "roster", "keysFile": "keys.json",
@@ -77,7 +84,7 @@ class StandingTest {
                 """.replace("HASH", UsersText.SECRET)
                 .replace("GRANTS", "\"grants\": [{\"role\": \"read\", \"namespace\": \"*\"}]"));
         access = AccessControl.of(
-                users, new TokenKey(null, folder.resolve("data")), LIFETIME_MS, files, () -> 0, () -> wallMs);
+                users, new TokenKey(null, folder.resolve("data")), LIFETIME_MS, files, () -> nowMs, () -> wallMs);
         access.use(store);
     }
 
@@ -188,9 +195,57 @@ class StandingTest {
         assertThat(access.openCalls().count()).isEmpty();
     }
 
+    @Test
+    void aRemovalCountsAtOnceAndIsStoredWhenThatIsPossible() throws IOException {
+        store.hasQuorum = false;
+        String first = logIn("ann");
+        removeAndPutBack("ann");
+        String second = logIn("ann");
+        caller(second);
+        removeAndPutBack("ann");
+
+        assertThatThrownBy(() -> caller(first)).hasMessageContaining("was revoked");
+        assertThatThrownBy(() -> caller(second)).hasMessageContaining("was revoked");
+
+        store.hasQuorum = true;
+        files.check();
+        Caller third = caller(logIn("ann"));
+        files.check();
+
+        assertThat(store.accounts.revocations().all())
+                .extracting(Revocation::name)
+                .contains("ann");
+        assertThatThrownBy(() -> caller(first)).hasMessageContaining("was revoked");
+        assertThat(access.authenticator().standing(third)).isEqualTo(Standing.CURRENT);
+    }
+
+    private void removeAndPutBack(String user) throws IOException {
+        String text = Files.readString(users);
+        Files.writeString(users, text.replace('"' + user + '"', "\"somebody-else\""));
+        files.check();
+        Files.writeString(users, text);
+        files.check();
+    }
+
+    @Test
+    void anOutdatedLoginKeepsASubscriptionWhileItPolls() {
+        Caller caller = caller(logIn("ann"));
+        PolledSubscriptions polled = access.polled();
+        long lifetimeMs = PolledSubscriptions.LIFETIME.toMillis();
+        assertThat(polled.onPoll(caller, "a", "b")).isTrue();
+        wallMs += 2 * LIFETIME_MS;
+
+        assertThat(polled.onPoll(caller, "ab", "")).isFalse();
+        for (int i = 0; i < 3; i++) {
+            nowMs += lifetimeMs - 1;
+            assertThat(polled.onPoll(caller, "a", "b")).isTrue();
+        }
+        nowMs += lifetimeMs + 1;
+        assertThat(polled.onPoll(caller, "a", "b")).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            carol      | there is no user carol
             ''         | there is no user
             '#ann'     | there is no user #ann
             gateway    | is a token or a certificate

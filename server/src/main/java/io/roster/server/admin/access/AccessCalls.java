@@ -9,6 +9,7 @@ import io.roster.proto.v1.ListPrincipalsResponse;
 import io.roster.proto.v1.ListUserRolesResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
+import io.roster.proto.v1.RevokeLoginsResponse;
 import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
@@ -47,11 +48,17 @@ public final class AccessCalls {
                                 .thenApply(done -> response.build());
                     });
         });
-        methods.empty(
+        methods.later(
                 OperatorGrpc.getRevokeLoginsMethod(),
                 (whose, caller) -> whose.hasProvider()
-                        ? operations.revokeProvider(caller, whose.getProvider())
-                        : operations.revokeUser(caller, whose.getUser()));
+                        ? operations
+                                .revokeProvider(caller, whose.getProvider())
+                                .thenApply(done -> RevokeLoginsResponse.getDefaultInstance())
+                        : operations
+                                .revokeUser(caller, whose.getUser())
+                                .thenApply(isAbsent -> RevokeLoginsResponse.newBuilder()
+                                        .setAbsent(isAbsent)
+                                        .build()));
         methods.empty(
                 OperatorGrpc.getDeleteUserMethod(),
                 (user, caller) -> operations.change(

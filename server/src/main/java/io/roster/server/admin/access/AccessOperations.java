@@ -62,9 +62,10 @@ public final class AccessOperations {
                         access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
     }
 
-    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. */
-    public CompletableFuture<Void> revokeUser(Caller caller, String user) {
-        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user));
+    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Completes with whether it is absent. */
+    public CompletableFuture<Boolean> revokeUser(Caller caller, String user) {
+        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user))
+                .thenApply(done -> access.revoker().isAbsent(user));
     }
 
     /** Revokes the logins of all users of an identity provider. */

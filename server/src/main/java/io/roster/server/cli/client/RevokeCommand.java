@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.RevokeLoginsRequest;
+import io.roster.proto.v1.RevokeLoginsResponse;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,9 +36,13 @@ final class RevokeCommand extends ServerCommand {
         } else {
             throw invocation.wrong("name either a user or --provider");
         }
+        RevokeLoginsResponse response = server.operator().revokeLogins(whose.build());
         print(
-                server.operator().revokeLogins(whose.build()),
-                "Revoked. New logins still work, so a leaked password must be changed first.",
+                response,
+                response.getAbsent()
+                        ? "There is no user " + user
+                                + " at present; check the spelling. Earlier logins of that name are revoked."
+                        : "Revoked. New logins still work, so a leaked password must be changed first.",
                 out);
     }
 }
