@@ -7,7 +7,6 @@ import io.roster.proto.v1.AcknowledgeConfigRequest;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
-import io.roster.server.text.ErrorText;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -88,13 +87,6 @@ final class ConfigFollower {
             try (Connection server = isFirst ? first : servers.open()) {
                 followOn(server, isDone);
             } catch (StatusRuntimeException failure) {
-                if (ErrorText.LOGIN_OUTDATED
-                                .english()
-                                .equals(failure.getStatus().getDescription())
-                        && wasAnswered) {
-                    // A secret waits for a new login, which the next connection makes.
-                    continue;
-                }
                 // A watch also ends when its login is revoked. Only the next attempt shows whether access is gone.
                 if (wasAnswered) {
                     warnings.accept("the watch has ended (" + failure.getMessage() + "); reconnecting");
@@ -128,7 +120,12 @@ final class ConfigFollower {
                     deliver(current.read());
                 }
                 wasAnswered = true;
-                onEvent(current, delivered == null ? event : afterQuiet(current, event));
+                ConfigEvent last = delivered == null ? event : afterQuiet(current, event);
+                if (last.getFailure().getLoginOutdated()) {
+                    // A secret waits for a new login, which the next connection makes.
+                    return;
+                }
+                onEvent(current, last);
                 owesReport = reports;
             }
             if (owesReport && delivered != null) {

@@ -51,6 +51,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
                                 .setResyncRevision(deliveredRevision)
                                 .setProcess(request.getProcess())
                                 .setDecrypt(request.getDecrypt())
+                                .setHandlesOutdatedLogin(true)
                                 .setWatchId(reports ? id : 0)
                                 .build(),
                         this);
