@@ -73,7 +73,7 @@ public final class AccessOperations {
         return change(
                 caller,
                 "RevokeLogins",
-                "provider " + provider,
+                provider + "#*",
                 editor -> access.revoker().revokeProvider(provider));
     }
 
