@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.client.RosterClient;
+import io.roster.it.ExternalProgram;
+import io.roster.it.NacosVersion;
 import io.roster.it.Timeouts;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.GetServerRequest;
@@ -111,10 +113,32 @@ final class LoggedInFleet {
         return program.getMethod("start", String.class, String.class, int.class, Map.class);
     }
 
-    void start(Method program) throws ReflectiveOperationException {
+    AutoCloseable start(Method program) throws ReflectiveOperationException {
         Map<String, String> contents = new ConcurrentHashMap<>();
         seen.add(contents);
-        opened.push((AutoCloseable) program.invoke(null, address, "first", seen.size(), contents));
+        AutoCloseable started = (AutoCloseable) program.invoke(null, address, "first", seen.size(), contents);
+        opened.push(started);
+        return started;
+    }
+
+    /** Starts the only application of the fleet, and waits until it has its configurations. */
+    ExternalProgram startNacos(NacosVersion version) {
+        ExternalProgram program =
+                ExternalProgram.java("test-classes", version.jars(), LoggedInNacosProgram.class.getName(), address);
+        opened.push(program);
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> program.hasPrinted("plain: old") && program.hasPrinted("secret: old secret"));
+        seen.add(Map.of("plain", "old", "secret", "old secret"));
+        return program;
+    }
+
+    /** The listeners of a configuration that do not have its newest version. */
+    int behind(String name) throws Exception {
+        return listeners(name).path("behind").asInt();
+    }
+
+    JsonNode listeners(String name) throws Exception {
+        return call("Config/ListListeners {'key':{'dataId':'" + name + "'}}");
     }
 
     void awaitFleet() {
@@ -127,9 +151,13 @@ final class LoggedInFleet {
 
     /** Lists arrive in order, so the one with a marker shows that none came before it. */
     void assertNoListHasChanged() {
-        consumer.registerInstance("orders", "127.0.0.1", MARKER_PORT);
+        register("orders");
         await().atMost(Timeouts.EVENT).until(() -> lists.contains(seen.size() + 1));
         assertThat(lists).containsExactly(seen.size() + 1);
+    }
+
+    void register(String service) {
+        consumer.registerInstance(service, "127.0.0.1", MARKER_PORT);
     }
 
     void awaitSecret(String plain) {

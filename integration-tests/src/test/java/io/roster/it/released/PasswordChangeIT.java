@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.ClusterProcesses;
+import io.roster.it.ExternalProgram;
+import io.roster.it.NacosVersion;
 import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
 import io.roster.it.Timeouts;
@@ -15,6 +17,7 @@ import io.roster.server.config.secret.SecretKeys;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -64,11 +67,11 @@ class PasswordChangeIT {
 
         await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
             assertThat(fleet.seen).allSatisfy(each -> assertThat(each).containsEntry("plain", "new"));
-            // Those that decrypt have lost this watch. The others have never had plain text.
-            assertThat(fleet.call("Config/ListListeners {'key':{'dataId':'secret'}}")
-                            .path("listeners"))
-                    .hasSize((int) fleet.seen.stream()
-                            .filter(each -> !each.containsValue("old secret"))
+            assertThat(fleet.listeners("secret").path("listeners")).hasSize(FLEET);
+            // The others do not decrypt, and have the new ciphertext.
+            assertThat(fleet.behind("secret"))
+                    .isEqualTo(fleet.seen.stream()
+                            .filter(each -> each.containsValue("old secret"))
                             .count());
         });
         assertThat(fleet.seen)
@@ -111,6 +114,73 @@ class PasswordChangeIT {
     }
 
     @Test
+    void aReleasedSdkIsListedWithoutTheSecretUntilItStops() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        AutoCloseable client = fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        fleet.awaitFleet();
+
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
+        fleet.publish("secret", fleet.seal("new secret"));
+
+        // Its watch has ended, and the next one was rejected.
+        await().atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> assertThat(
+                                fleet.call("Operator/ListAuditEvents {}").toString())
+                        .contains("roster.v1.Config/Watch"));
+        assertThat(fleet.behind("secret")).isEqualTo(1);
+
+        client.close();
+        await().atMost(Timeouts.PROCESS)
+                .untilAsserted(() ->
+                        assertThat(fleet.listeners("secret").path("listeners")).isEmpty());
+    }
+
+    @Test
+    void aRolloutWaitsForTheClientsWhoseSecretIsWithheld() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        fleet.start(LoggedInFleet.today());
+        fleet.awaitFleet();
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
+
+        fleet.call("Config/StartRollout {'publish':{'key':{'dataId':'secret'},'content':'" + fleet.seal("new secret")
+                + "'},'steps':'100%:1s'}");
+
+        await().atMost(Timeouts.PROCESS).during(Duration.ofSeconds(3)).untilAsserted(() -> {
+            JsonNode rollout = fleet.call("Config/GetRollout {'key':{'dataId':'secret'}}");
+            assertThat(rollout.path("reason").asText())
+                    .contains("has not received the content")
+                    .doesNotContain("outage");
+            assertThat(rollout.path("programs").asInt()).isEqualTo(2);
+            assertThat(rollout.path("reached").asInt()).isZero();
+        });
+    }
+
+    @Test
+    void aNacosClientOnHttpKeepsItsInstanceSubscriptionAndPlainConfiguration() throws Exception {
+        LoggedInFleet fleet = startFleet(1_800_000);
+        ExternalProgram client = fleet.startNacos(NacosVersion.V1_4_8);
+        fleet.awaitFleet();
+
+        fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
+        long timeoutNs = System.nanoTime()
+                + Duration.ofMillis(LoggedInNacosProgram.TIMEOUT_MS * 8 / 5).toNanos();
+        fleet.publish("secret", fleet.seal("new secret"));
+        fleet.publish("plain", "new");
+        fleet.register("payments");
+
+        await().atMost(Timeouts.PROCESS).until(() -> System.nanoTime() - timeoutNs > 0);
+        fleet.assertNoListHasChanged();
+        await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
+            assertThat(client.output()).contains("plain: new", "payments: 1");
+            assertThat(fleet.behind("secret")).isEqualTo(1);
+        });
+        assertThat(client.output())
+                .filteredOn(line -> line.startsWith("secret: "))
+                .containsOnly("secret: old secret");
+    }
+
+    @Test
     void clientsWithAnExpiredLoginGetTheNextSecret() throws Exception {
         LoggedInFleet fleet = startFleet(10_000);
         fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
@@ -125,6 +195,7 @@ class PasswordChangeIT {
         fleet.publish("secret", fleet.seal("new secret"));
 
         fleet.awaitSecret("new secret");
+        assertThat(fleet.listeners("secret").path("listeners")).hasSize(2);
         fleet.assertNoListHasChanged();
     }
 

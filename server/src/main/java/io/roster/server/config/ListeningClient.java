@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param md5 the digest of the content that it has; empty if it has none, or if it is not known
  * @param gray the gray version that it should have; empty for the one of all clients
  * @param isCurrent whether it has received the version that it should have
- * @param isAbsent whether it is between two long polls
+ * @param isAbsent whether it is between two long polls, or two watches
  */
 public record ListeningClient(
         ConfigClient client,
@@ -63,6 +63,10 @@ public record ListeningClient(
                 .map(ListeningClient::client)
                 .collect(Collectors.toSet());
         return each -> !each.isAbsent() || !present.contains(each.client());
+    }
+
+    public ListeningClient absent() {
+        return new ListeningClient(client, port, session, delivery, md5, gray, isCurrent, true);
     }
 
     public ClientHosts hosts() {

@@ -93,11 +93,13 @@ public final class ConfigCalls {
                         rollouts)
                 .addTo(methods);
         Acknowledgements acknowledgements = new Acknowledgements(context);
+        WithheldWatches withheld =
+                new WithheldWatches(context.shared().operator().configs().clients(), context.streams());
         methods.empty(ConfigGrpc.getAcknowledgeMethod(), acknowledgements::acknowledge);
         return methods.service()
                 .add(
                         OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
-                        (call, headers) -> new ConfigWatchStream(context, acknowledgements, call).open())
+                        (call, headers) -> new ConfigWatchStream(context, acknowledgements, withheld, call).open())
                 .build();
     }
 

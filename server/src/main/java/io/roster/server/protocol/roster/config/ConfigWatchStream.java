@@ -67,6 +67,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private final RosterContext context;
     private final ConfigOperations configs;
     private final Acknowledgements acknowledgements;
+    private final WithheldWatches withheld;
     private final ServerCall<?, ?> call;
     private final WatchProgress progress;
     private final WatchContents contents;
@@ -99,7 +100,14 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     /** Whether the caller has a higher revision than this server, and it is not known why. */
     private boolean isAhead;
 
-    ConfigWatchStream(RosterContext context, Acknowledgements acknowledgements, ServerCall<?, Object> call) {
+    /** Whether {@link #withheld} has taken over the listener and its memory. */
+    private boolean isStillListed;
+
+    ConfigWatchStream(
+            RosterContext context,
+            Acknowledgements acknowledgements,
+            WithheldWatches withheld,
+            ServerCall<?, Object> call) {
         super(call, context.shared().fanouts().here(), context.limits());
         this.context = context;
 
@@ -107,6 +115,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         this.caller = CallerAttributes.of(context.shared().access(), call.getAttributes());
         this.memory = context.shared().listening(caller);
         this.acknowledgements = acknowledgements;
+        this.withheld = withheld;
         this.call = call;
         this.secrets = new WatchedSecrets(configs.delivery(), caller);
         this.contents =
@@ -154,6 +163,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             configs.clients().add(selected::matches, this);
         } else {
             selected.keys().forEach(key -> configs.clients().add(key, this, ""));
+            selected.keys().forEach(key -> withheld.onWatch(client, peer().address(), key));
         }
         context.streams().add(this);
         progress.start(
@@ -389,7 +399,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                 || selected.keys().size() > 1
                 || Objects.requireNonNull(request).getHandlesOutdatedLogin()) {
             send(secrets.onFailure(key, failure));
-        } else {
+        } else if (!hasEnded()) {
+            secrets.failed().add(key);
+            isStillListed = true;
+            withheld.add(key, listener, memory, peer().address(), loop());
             refuse(RegistryException.unavailable(ErrorText.LOGIN_OUTDATED.of()));
         }
     }
@@ -436,7 +449,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         acknowledgements.remove(listener.client().user(), listener.watchId(), this);
         listener.onEnd(call.isCancelled());
         configs.clients().remove(selected.keys(), this);
-        memory.end();
+        if (!isStillListed) {
+            memory.end();
+        }
         changed.clear();
     }
 }
