@@ -232,7 +232,7 @@ class PasswordChangeIT {
     }
 
     @Test
-    void aMemberOfAnOlderReleasePreventsARevocation() throws Exception {
+    void aMemberOfAnOlderReleasePreventsARevocationButNoDeletion() throws Exception {
         Path released = ReleasedState.of(DECRYPTING).server();
         assumeTrue(Files.exists(released), "the released server is not built");
         try (ClusterProcesses cluster = new ClusterProcesses(
@@ -250,6 +250,11 @@ class PasswordChangeIT {
                     .untilAsserted(() -> assertThat(admin.call("roster.v1.Operator/RevokeLogins {\"user\":\"orders\"}")
                                     .toString())
                             .contains("FAILED_PRECONDITION", "update that server first"));
+            await().atMost(Timeouts.PROCESS)
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            admin.require("roster.v1.Operator/SetUser {\"name\":\"ann\",\"password\":\"first\"}"));
+            admin.require("roster.v1.Operator/DeleteUser {\"name\":\"ann\"}");
         }
     }
 
