@@ -152,7 +152,10 @@ final class ConnectSession {
                     .commands()
                     .executeIfAuthorized(
                             caller,
-                            new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY),
+                            new DeregisterPersistentInstances(
+                                    service,
+                                    context.shared().spellings().persistent(service, keys, InstanceMatch.KEY),
+                                    InstanceMatch.KEY),
                             NativeDecoder.requestKey(deregister.getRequestKey(), service.toString()),
                             deregistered(id, service, level));
             return;
