@@ -142,7 +142,7 @@ class ClusterPortIT {
                     .follow(new EndObserver(end))
                     .onNext(FollowerMessage.newBuilder()
                             .setFollow(FollowRequest.newBuilder()
-                                    .setProtocolVersion(1)
+                                    .setProtocolVersion(2)
                                     .setMember(STRANGER)
                                     .setEpoch(1))
                             .build());

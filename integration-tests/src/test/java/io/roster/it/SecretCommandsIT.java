@@ -5,16 +5,13 @@ package io.roster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.roster.server.config.secret.SecretKeys;
-import io.roster.server.security.ApiToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -111,44 +108,6 @@ class SecretCommandsIT {
                     .contains("line 1: a sealed value is wrapped");
         }
         assertThat(server.run("operator", 1, "secret reseal -n nope")).contains("one that has configurations");
-    }
-
-    @Test
-    void anOlderMemberPreventsThePublishOfSealedValues() throws Exception {
-        Path released = ProgramHome.PROGRAMS.resolve("released-servers/0.3.jar").toAbsolutePath();
-        assumeTrue(Files.exists(released), "the released server 0.3 is not built");
-        ApiToken token = ApiToken.random();
-        Path users = Files.writeString(folder.resolve("released.json"), """
-            {"tokens": [{"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
-            """.formatted(token.sha256()));
-        Path tokenKey = Files.writeString(folder.resolve("token.key"), SecretKeys.newKey());
-        Path content = Files.writeString(folder.resolve("content"), server.seal("first"));
-        try (ClusterProcesses cluster = new ClusterProcesses(
-                2,
-                false,
-                Map.of(RosterProcess.SERVER_JAR, released.toString()),
-                "--users=" + users,
-                "--token-key=" + tokenKey)) {
-            cluster.server(1).stop();
-            cluster.restart(
-                    1,
-                    Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()),
-                    "--secret-keys=" + folder.resolve("keys"));
-
-            await().atMost(Timeouts.PROCESS)
-                    .untilAsserted(
-                            () -> assertThat(failure(token, cluster.ports().get(1), "config put db " + content))
-                                    .contains(cluster.clusterPort(0) + " is too old for sealed values"));
-            assertThat(failure(token, cluster.ports().get(0), "secret status")).contains("may be too old");
-        }
-    }
-
-    private static String failure(ApiToken token, int port, String line) throws InterruptedException {
-        try (RosterProcess command = RosterProcess.run(
-                Map.of("ROSTER_TOKEN", token.secret()), (line + " --server=127.0.0.1:" + port).split(" ", -1))) {
-            assertThat(command.exitCode()).isEqualTo(1);
-            return String.join("\n", command.output());
-        }
     }
 
     private static void awaitText(Path file, String text) {

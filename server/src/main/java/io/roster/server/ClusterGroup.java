@@ -53,6 +53,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,6 +154,16 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 new ClusterKey(key, keys.directory(), logMembers::list, watcher.thread()), logMembers.self());
     }
 
+    /** Called before any data is opened, so that a rejected server can still be started with release 0.4. */
+    void checkReleases() throws IOException {
+        Threads.await(
+                CompletableFuture.allOf(calls.all().values().stream()
+                        .map(GrpcTransport::askVersion)
+                        .toArray(CompletableFuture<?>[]::new)),
+                "asking the members for their versions");
+        port.checkReleases(logMembers.size());
+    }
+
     private GrpcTransport transport(Member member) {
         return port.connect(member);
     }
@@ -231,6 +242,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         DurableStore durable = data.durable();
         if (durable != null) {
             sharedLog.find(durable).join();
+            // Slow members have answered by now.
+            port.checkReleases(logMembers.size());
         }
         data.awaitRestored();
         // A server that was removed and returns has an old Raft log, and no leader until the others accept it.

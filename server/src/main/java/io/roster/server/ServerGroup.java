@@ -22,7 +22,12 @@ interface ServerGroup {
 
     static ServerGroup of(ServerBase base) throws IOException {
         MemberSource source = base.config().cluster().members();
-        return source == null ? ALONE : base.resources().add(new ClusterGroup(base, source));
+        if (source == null) {
+            return ALONE;
+        }
+        ClusterGroup group = base.resources().add(new ClusterGroup(base, source));
+        group.checkReleases();
+        return group;
     }
 
     default Members members() {

@@ -268,7 +268,7 @@ class ChangingClusterTest {
                 .build();
         channels.add(cluster);
         FollowRequest request = FollowRequest.newBuilder()
-                .setProtocolVersion(1)
+                .setProtocolVersion(2)
                 .setMember("10.0.0.9:7848")
                 .build();
         assertThat(follow(

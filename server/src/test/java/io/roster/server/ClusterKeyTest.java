@@ -131,7 +131,7 @@ class ClusterKeyTest {
      */
     private Server startFalseMember(CompletableFuture<Metadata> received) throws IOException {
         FeedStart.Builder start = FeedStart.newBuilder()
-                .setProtocolVersion(1)
+                .setProtocolVersion(2)
                 .setMember(name(1))
                 .setParts(1)
                 .setVersion("false");

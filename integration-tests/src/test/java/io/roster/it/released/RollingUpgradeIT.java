@@ -3,6 +3,7 @@
 package io.roster.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,17 +35,11 @@ class RollingUpgradeIT {
     private static final ReleasedState FIRST = ReleasedState.of("0.1");
     private static final ReleasedState FIRST_WITH_CLUSTERS = ReleasedState.of("0.2");
 
-    /** It has no held drains, and all readers in a share of the addresses get the content of a rollout. */
-    private static final ReleasedState FIRST_WITH_DRAINS = ReleasedState.of("0.3");
-
-    private static final String PAUSE_MUST_WAIT = "expected: all servers are upgraded";
+    private static final List<String> BOTH_WAYS =
+            List.of("Upgrade all servers to 0.4 first", "stop all servers and upgrade them together");
 
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
-
-    static Stream<ReleasedState> recentReleases() throws IOException {
-        return ReleasedState.all().stream().filter(RollingUpgradeIT::hasDrains);
-    }
 
     /** The releases with clusters, except the previous one. */
     static Stream<ReleasedState> olderClusters() throws IOException {
@@ -54,11 +49,6 @@ class RollingUpgradeIT {
 
     static Stream<ReleasedState> standaloneServers() throws IOException {
         return Stream.of(FIRST_WITH_CLUSTERS, ReleasedState.newest());
-    }
-
-    /** Whether the release has drains, traffic rules and rollouts. */
-    private static boolean hasDrains(ReleasedState state) {
-        return !state.equals(FIRST) && !state.equals(FIRST_WITH_CLUSTERS);
     }
 
     @BeforeEach
@@ -125,15 +115,71 @@ class RollingUpgradeIT {
         assertThatOverridesApply(2);
     }
 
-    @Test
-    @Tag("pre-release")
-    void theFirstClusterIsReplacedAndGoesBack() throws Exception {
-        threeServersAreReplacedAndGoBack(FIRST_WITH_CLUSTERS);
+    @ParameterizedTest
+    @MethodSource("olderClusters")
+    void anOlderClusterRejectsARollingUpgradeAndIsReplacedThroughThePreviousRelease(ReleasedState state)
+            throws Exception {
+        servers.start(state, 3);
+        createLog();
+        overrideInstances();
+        awaitLogOnAll();
+
+        assertThatThrownBy(() -> servers.upgrade(0)).hasMessageContainingAll(BOTH_WAYS.toArray(String[]::new));
+        assertThat(servers.data(0).resolve("before-upgrade.backup")).doesNotExist();
+        assertThatItWorks(1, publication("beside-the-rejected", "1"));
+
+        for (int i = 0; i < servers.size(); i++) {
+            servers.replace(i, ReleasedState.newest());
+            servers.awaitConnections();
+            awaitLogOnAll();
+        }
+        for (int i = 0; i < servers.size(); i++) {
+            servers.upgrade(i);
+            awaitLogOnAll();
+        }
+        assertThatEachServerPublishes("all-new");
+        assertThatItWorks(0, "GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected");
+        assertThatOverridesApply(2);
     }
 
     @ParameterizedTest
-    @MethodSource("recentReleases")
-    void threeServersAreReplacedAndGoBack(ReleasedState state) throws Exception {
+    @MethodSource("olderClusters")
+    void anUpgradedMajorityWorksAndRejectsTheServerThatWasLeftOut(ReleasedState state) throws Exception {
+        servers.start(state, 3);
+        createLog();
+        servers.upgradeAllButTheLast();
+        String heldDrain = "roster.v1.Drains/Drain {selector:{zone:'y'},hold:true,reason:'since 0.4'}";
+        await("the upgraded servers have a leader")
+                .atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> assertThatItWorks(0, heldDrain));
+
+        servers.replace(2, state);
+
+        for (int server : List.of(0, 1, 2)) {
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> assertThat(String.join("\n", servers.output(server)))
+                            .contains(servers.name(2) + " is rejected")
+                            .contains(BOTH_WAYS));
+        }
+        assertThatItWorks(1, publication("beside-the-rejected", "1"));
+        assertThat(members(0).path("members").findValuesAsText("state"))
+                .filteredOn("STATE_CONNECTED"::equals)
+                .hasSize(1);
+        assertThat(servers.client(2)
+                        .call("GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected")
+                        .isSuccess())
+                .isFalse();
+
+        servers.upgrade(2);
+        awaitLogOnAll();
+        assertThatItWorks(2, "GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected");
+        await().atMost(Timeouts.EVENT)
+                .until(() -> members(0).at("/durableLog/clusterVersion").asInt() == 4);
+    }
+
+    @Test
+    void threeServersAreReplacedAndGoBack() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         servers.start(state, 3);
         createLog();
         overrideInstances();
@@ -156,22 +202,18 @@ class RollingUpgradeIT {
     void threeServersAreReplacedAfterAFourthWasRemoved() throws Exception {
         servers.start(FIRST_WITH_CLUSTERS, 4);
         createLog();
-        // A server of 0.2 that gets a vote may hang or reject a change, so the one without a vote is replaced
-        // first.
-        String voters = members(3).at("/durableLog/voters").toString();
-        servers.makeFirst(IntStream.range(0, 3)
-                .filter(i -> !voters.contains('"' + servers.name(i) + '"'))
-                .findFirst()
-                .orElseThrow());
         String removed = '"' + servers.name(3) + '"';
-
         assertThatItWorks(0, "roster.v1.Operator/RemoveMember {member:" + removed + '}');
         servers.stopLast();
         await("the fourth server has left the cluster and its log")
                 .atMost(Timeouts.EVENT)
                 .until(() -> members(1).toString(), view -> !view.contains(removed));
 
-        upgradeCluster(FIRST_WITH_CLUSTERS);
+        servers.upgradeAll();
+
+        awaitLogOnAll();
+        assertThatEachServerPublishes("all-new");
+        IntStream.range(0, servers.size()).forEach(this::assertThatTheUpgradeIsComplete);
     }
 
     private void overrideInstances() throws Exception {
@@ -243,26 +285,17 @@ class RollingUpgradeIT {
 
     private void upgradeCluster(ReleasedState state) throws Exception {
         startPrograms();
-        boolean hasDrains = hasDrains(state);
-        if (hasDrains) {
-            drainAndSetARule();
-        }
+        drainAndSetARule();
         upgrade(0);
         assertThatEachServerPublishes("one-new");
-        if (hasDrains) {
-            awaitOnAll("127.0.0.61");
-            if (state.equals(FIRST_WITH_DRAINS)) {
-                assertThatItMustWait("roster.v1.Drains/Drain {selector:{zone:'y'},hold:true}");
-                assertThatItMustWait(
-                        "roster.v1.Config/Publish {key:{dataId:'pool'},content:'x',gray:'rollout_5:1h',rule:{percent:5}}");
-            }
-            assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
-            awaitOnAll("127.0.0.61", "127.0.0.52");
-            assertThatItWorks(0, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
-            assertThatItWorks(0, "PUT /nacos/v1/ns/service?serviceName=stock&protectThreshold=0.1");
-            awaitOnAll("127.0.0.61");
-            rollOutBesideOldServers(state);
-        }
+        assertThat(members(0).at("/durableLog/clusterVersion").asInt()).isEqualTo(3);
+        awaitOnAll("127.0.0.61");
+        assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
+        awaitOnAll("127.0.0.61", "127.0.0.52");
+        assertThatItWorks(0, "roster.v1.Drains/Drain {selector:{zone:'y'}}");
+        assertThatItWorks(0, "PUT /nacos/v1/ns/service?serviceName=stock&protectThreshold=0.1");
+        awaitOnAll("127.0.0.61");
+        rollOutBesideOldServers();
         upgrade(1);
         assertThatEachServerPublishes("two-new");
 
@@ -284,19 +317,16 @@ class RollingUpgradeIT {
                     .atMost(Timeouts.EVENT)
                     .until(
                             () -> servers.client(0).call(change),
-                            each -> !each.toString().contains("that server first")
-                                    && !each.toString().contains(PAUSE_MUST_WAIT));
+                            each -> !each.toString().contains("that server first"));
             assertThat(answer.isSuccess()).as("%.200s: %s", change, answer).isTrue();
         }
-        if (hasDrains) {
-            awaitOnAll("127.0.0.61");
-            assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'z'}}");
-            awaitOnAll("127.0.0.61", "127.0.0.53");
-            // Now also a rollout that began beside 0.3 reaches only the listeners that it has chosen.
-            awaitRollout("STATE_RUNNING", "promoted");
-            endRollout(true);
-            awaitRollout("STATE_FINISHED", "migrated");
-        }
+        awaitOnAll("127.0.0.61");
+        assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'z'}}");
+        awaitOnAll("127.0.0.61", "127.0.0.53");
+
+        awaitRollout("STATE_RUNNING", "promoted");
+        endRollout(true);
+        awaitRollout("STATE_FINISHED", "last");
         assertThatAllHaveTheSameData(ReleasedState.requests("reads.txt"));
         for (int i = 0; i < servers.size(); i++) {
             assertThatTheUpgradeIsComplete(i);
@@ -320,23 +350,18 @@ class RollingUpgradeIT {
     }
 
     /** Old and new servers agree on rollouts. The last one stays running. */
-    private void rollOutBesideOldServers(ReleasedState state) throws Exception {
-        boolean reachesAllReaders = state.equals(FIRST_WITH_DRAINS);
+    private void rollOutBesideOldServers() throws Exception {
         assertThatItWorks(2, "roster.v1.Config/Publish {key:{dataId:'pool'},content:'first'}");
         startRollout(2, "promoted");
-        awaitRollout("STATE_RUNNING", reachesAllReaders ? "promoted" : "first");
+        awaitRollout("STATE_RUNNING", "first");
         endRollout(true);
         awaitRollout("STATE_FINISHED", "promoted");
         startRollout(0, "aborted");
-        awaitRollout("STATE_RUNNING", reachesAllReaders ? "aborted" : "promoted");
+        awaitRollout("STATE_RUNNING", "promoted");
         endRollout(false);
         awaitRollout("STATE_WITHDRAWN", "promoted");
-        startRollout(0, "migrated");
-        awaitRollout("STATE_RUNNING", reachesAllReaders ? "migrated" : "promoted");
-    }
-
-    private void assertThatItMustWait(String change) throws Exception {
-        assertThat(servers.client(0).call(change).toString()).contains("that server first");
+        startRollout(0, "last");
+        awaitRollout("STATE_RUNNING", "promoted");
     }
 
     private void startRollout(int server, String content) throws Exception {
@@ -380,10 +405,9 @@ class RollingUpgradeIT {
         for (String change : changes) {
             Answer answer = servers.client(0).call(change);
             if (!answer.isSuccess()) {
-                List<String> reason = change.contains("/PauseRollout ")
-                        ? List.of(PAUSE_MUST_WAIT)
-                        : List.of(servers.name(2), "update that server first");
-                assertThat(answer.toString()).as("%.200s", change).contains(reason);
+                assertThat(answer.toString())
+                        .as("%.200s", change)
+                        .contains(servers.name(2), "update that server first");
                 refused.add(change);
             }
         }

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -63,11 +62,6 @@ final class UpgradedServers implements AutoCloseable {
         awaitConnections();
     }
 
-    /** Gives a server the index 0. */
-    void makeFirst(int server) {
-        Collections.swap(servers, 0, server);
-    }
-
     /** Replaces a server by today's, as upgrading.md says. */
     void upgrade(int server) throws InterruptedException {
         stop(List.of(servers.get(server)));
@@ -80,6 +74,18 @@ final class UpgradedServers implements AutoCloseable {
         stop(servers);
         run(servers, Map.of());
         awaitConnections();
+    }
+
+    /** Stops a server and starts it with a released version. */
+    void replace(int server, ReleasedState state) throws InterruptedException {
+        stop(List.of(servers.get(server)));
+        run(List.of(servers.get(server)), released(state));
+    }
+
+    /** Stops all servers, and starts today's in the place of all but the last. */
+    void upgradeAllButTheLast() throws InterruptedException {
+        stop(servers);
+        run(servers.subList(0, size() - 1), Map.of());
     }
 
     /** Returns to a released version with the backup of the first server, by the commands of the manual. */
@@ -182,14 +188,13 @@ final class UpgradedServers implements AutoCloseable {
     /** Stops servers at the same time. */
     private void stop(List<Server> some) throws InterruptedException {
         closeClients();
-        some.forEach(
-                server -> ProcessHandle.of(process(server).pid()).orElseThrow().destroy());
+        some.forEach(server -> ProcessHandle.of(process(server).pid()).ifPresent(ProcessHandle::destroy));
         for (Server server : some) {
             process(server).exitCode();
         }
     }
 
-    private void awaitConnections() {
+    void awaitConnections() {
         for (int i = 0; size() > 1 && i < size(); i++) {
             try (MemberCalls calls = new MemberCalls(servers.get(i).port() + 1_000)) {
                 await().atMost(Timeouts.PROCESS).until(calls::isConnectedToAll);

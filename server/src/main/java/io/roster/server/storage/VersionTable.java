@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  */
 public final class VersionTable {
 
+    /** The version of the previous release. Members of older ones are rejected, so a cluster can always apply it. */
+    public static final int OLDEST_MEMBER = 3;
+
     private static final int FIRST = 1;
 
     /**

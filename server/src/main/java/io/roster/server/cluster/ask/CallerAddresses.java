@@ -53,6 +53,16 @@ final class CallerAddresses implements ClientInterceptor, ServerInterceptor {
         header = MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
+    /** The member that makes a call; empty if the call does not say it. */
+    static String name(Metadata headers) {
+        String[] words = words(headers);
+        return words.length < 2 ? "" : words[1];
+    }
+
+    private static String[] words(Metadata headers) {
+        return Objects.requireNonNullElse(headers.get(CALLER), "").split(" ", 3);
+    }
+
     void add(Member member, GrpcTransport transport) {
         transports.put(member.name(), transport);
     }
@@ -65,7 +75,7 @@ final class CallerAddresses implements ClientInterceptor, ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String[] words = Objects.requireNonNullElse(headers.get(CALLER), "").split(" ", 3);
+        String[] words = words(headers);
         GrpcTransport transport = words.length < 2 ? null : transports.get(words[1]);
         Long startMs = Longs.tryParse(words[0]);
         String address = words.length == 3

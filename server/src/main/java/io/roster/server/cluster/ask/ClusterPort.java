@@ -31,6 +31,7 @@ public final class ClusterPort {
     private static final long PING_EVERY_S = 10;
 
     private final CallerAddresses addresses;
+    private final ReleaseCheck releases = new ReleaseCheck();
     private final NettyEventLoops loops;
     private final @Nullable ServerTls tls;
     private final @Nullable SslContext calls;
@@ -56,6 +57,7 @@ public final class ClusterPort {
                 member,
                 loops,
                 calls,
+                releases,
                 proofs == null ? List.of(addresses) : List.of(addresses, proofs.callsTo(member.name())));
         addresses.add(member, transport);
         return transport;
@@ -87,11 +89,18 @@ public final class ClusterPort {
         if (tls != null) {
             builder.sslContext(ClusterTls.server(tls));
         }
+        // The last interceptor runs first.
+        builder.intercept(releases);
         if (proofs != null) {
             builder.intercept(proofs);
         }
         server = builder.build().start();
         addresses.onBound(bind.getAddress(), startMs);
+    }
+
+    /** See {@link ReleaseCheck#checkStart}. It uses what the members have answered until now. */
+    public void checkReleases(int size) throws IOException {
+        releases.checkStart(size);
     }
 
     /** Why the other members refuse this server; empty if they do not. */

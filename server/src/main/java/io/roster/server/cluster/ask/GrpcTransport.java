@@ -10,6 +10,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -22,13 +23,14 @@ import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowerMessage;
-import io.roster.proto.cluster.v1.FormerClaims;
-import io.roster.proto.cluster.v1.FormerClaimsRequest;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.server.cluster.copy.MemberTransport;
 import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.OldRelease;
 import io.roster.server.text.Text;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
@@ -54,12 +56,20 @@ public final class GrpcTransport implements MemberTransport {
     /** An old address of a member may lose all packets. The system would try it for much longer. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    /** The time between two attempts to open a {@link LogCallStream}; a member of an earlier release refuses each. */
+    /** The time between two attempts to open a {@link LogCallStream}. */
     private static final long STREAM_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long a member may take to report its format version. A frozen one delays a start by this time. */
+    private static final long VERSION_TIMEOUT_MS = 3_000;
+
+    private static final LogCall STATUS = LogCall.newBuilder()
+            .setStatus(LogStatusRequest.getDefaultInstance())
+            .build();
 
     private final Member member;
     private final NettyEventLoops loops;
     private final @Nullable SslContext tls;
+    private final ReleaseCheck releases;
     private final List<ClientInterceptor> interceptors;
     private volatile ManagedChannel channel;
 
@@ -78,10 +88,15 @@ public final class GrpcTransport implements MemberTransport {
 
     /** @param tls null for plain text */
     GrpcTransport(
-            Member member, NettyEventLoops loops, @Nullable SslContext tls, List<ClientInterceptor> interceptors) {
+            Member member,
+            NettyEventLoops loops,
+            @Nullable SslContext tls,
+            ReleaseCheck releases,
+            List<ClientInterceptor> interceptors) {
         this.member = member;
         this.loops = loops;
         this.tls = tls;
+        this.releases = releases;
         this.interceptors = interceptors;
         this.channel = connect(member.host());
     }
@@ -114,6 +129,10 @@ public final class GrpcTransport implements MemberTransport {
                 hasMoved = true;
                 use(run.address());
             }
+            // It may have started with another release.
+            loops.group().execute(() -> {
+                var unused = askVersion();
+            });
         }
     }
 
@@ -130,9 +149,19 @@ public final class GrpcTransport implements MemberTransport {
     public MemberTransport.Call open(MemberTransport.Receiver receiver) {
         // The link waits between its attempts, so gRPC need not do so.
         channel.resetConnectBackoff();
+        if (releases.isRejected(member.name())) {
+            var unused = askVersion();
+            receiver.onEnd(OldRelease.rejection(member.name()), MemberTransport.Ending.UNKNOWN);
+            return new EndedCall();
+        }
         GrpcCall call = new GrpcCall(receiver);
         ClusterGrpc.newStub(channel).follow(call);
         return call;
+    }
+
+    /** Completes when the {@link ReleaseCheck} knows the member's format version, or the member has not told it. Never fails. */
+    public CompletableFuture<?> askVersion() {
+        return callLog(STATUS, VERSION_TIMEOUT_MS).handle((answer, failure) -> member);
     }
 
     /** The name is looked up again. For a member that has moved, its name and its last address take turns. */
@@ -151,8 +180,9 @@ public final class GrpcTransport implements MemberTransport {
 
     /** Makes a call of the durable log. The frequent ones share a stream as soon as there is one. */
     CompletableFuture<LogAnswer> callLog(LogCall call, long timeoutMs) {
+        boolean isFrequent = call.hasAppend() || call.hasWrite();
         CompletableFuture<LogAnswer> answer =
-                call.hasAppend() || call.hasWrite() ? logCalls().call(call, timeoutMs) : null;
+                isFrequent && !releases.isRejected(member.name()) ? logCalls().call(call, timeoutMs) : null;
         return answer != null
                 ? answer
                 : call(DurableLogGrpc.getCallMethod(), call, timeoutMs).thenApply(parts -> parts.get(0));
@@ -166,8 +196,46 @@ public final class GrpcTransport implements MemberTransport {
         return logCalls;
     }
 
-    /** Makes a call and collects the parts of its answer. Repeats it if the member needs a new proof; see {@link KeyProofs}. */
+    /** Makes a call and collects the parts of its answer. A member of an old release counts as down. */
     <Q, A> CompletableFuture<List<A>> call(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
+        if (question instanceof LogCall log && log.hasStatus()) {
+            return callWithProof(method, question, timeoutMs).whenComplete((parts, failure) -> {
+                if (failure == null) {
+                    onStatus(((LogAnswer) parts.get(0)).getStatus());
+                } else {
+                    releases.onFailure(member.name(), failure);
+                }
+            });
+        }
+        return releases.isRejected(member.name())
+                ? CompletableFuture.failedFuture(rejection())
+                : callWithProof(method, question, timeoutMs);
+    }
+
+    /** Throws if the status is of an old release. */
+    private void onStatus(LogStatus status) {
+        boolean wasRejected = releases.isRejected(member.name());
+        releases.onVersion(member.name(), status.getVersion());
+        if (releases.isRejected(member.name())) {
+            if (!wasRejected) {
+                endOpenCalls();
+            }
+            throw rejection();
+        }
+    }
+
+    private synchronized void endOpenCalls() {
+        use(usesName || known == null ? member.host() : known.address());
+    }
+
+    private StatusRuntimeException rejection() {
+        return Status.UNAVAILABLE
+                .withDescription(OldRelease.rejection(member.name()))
+                .asRuntimeException();
+    }
+
+    /** Repeats a call if the member needs a new proof; see {@link KeyProofs}. */
+    private <Q, A> CompletableFuture<List<A>> callWithProof(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
         return callOnce(method, question, timeoutMs)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAUTHENTICATED
                         ? callOnce(method, question, timeoutMs)
@@ -191,22 +259,6 @@ public final class GrpcTransport implements MemberTransport {
         return call(ClusterGrpc.getAskMethod(), question, timeoutMs);
     }
 
-    /** A member of release 0.2 knows no questions, but passes on what it has first hand. */
-    @Override
-    public CompletableFuture<List<FormerClaims>> askForClaims(Question question, long timeoutMs) {
-        return MemberTransport.super
-                .askForClaims(question, timeoutMs)
-                .exceptionallyCompose(failure ->
-                        question.hasCopyOf() && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                                ? call(
-                                        ClusterGrpc.getGetFormerClaimsMethod(),
-                                        FormerClaimsRequest.newBuilder()
-                                                .setMember(question.getCopyOf())
-                                                .build(),
-                                        timeoutMs)
-                                : CompletableFuture.failedFuture(failure));
-    }
-
     /** Collects the answers to a call. */
     private record Answers<T>(List<T> received, CompletableFuture<List<T>> all) implements StreamObserver<T> {
 
@@ -224,6 +276,18 @@ public final class GrpcTransport implements MemberTransport {
         public void onCompleted() {
             all.complete(received);
         }
+    }
+
+    /** A call that was never made. */
+    private record EndedCall() implements MemberTransport.Call {
+        @Override
+        public void send(FollowerMessage message) {}
+
+        @Override
+        public void requestOne() {}
+
+        @Override
+        public void cancel(String reason) {}
     }
 
     /** One call, on gRPC's side. */

@@ -168,13 +168,11 @@ public final class ClaimMapper {
                         .toList();
     }
 
-    static ClientReport report(Registration claim, boolean isRemoved) {
+    static ClientReport report(Registration claim) {
         return ClientReport.newBuilder()
                 .setService(StoredMapper.name(claim.service()))
                 .setKey(StoredMapper.key(claim.instance().key()))
                 .setClientId(claim.client().id())
-                .setStamp(claim.stamp())
-                .setRemoved(isRemoved)
                 .build();
     }
 }

@@ -3,7 +3,6 @@
 package io.roster.server.cluster.copy;
 
 import io.roster.proto.cluster.v1.Beacon;
-import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.Mark;
 import io.roster.proto.cluster.v1.UnconfirmedServices;
@@ -12,7 +11,6 @@ import io.roster.server.client.SliceDigests;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimListener;
-import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
@@ -56,7 +54,7 @@ final class Feed implements ClaimListener {
     private final Registry registry;
     private final int part;
     private final RegistryShard shard;
-    private final Consumer<ClientReport> toAll;
+
     private final Supplier<Beacon> beacon;
     private final RisingClock clock;
 
@@ -84,17 +82,15 @@ final class Feed implements ClaimListener {
 
     /**
      * @param part the number of the shard
-     * @param toAll sends a deregistration to the members that know no tombstones
      * @param beacon the present state of this server
      */
-    Feed(Registry registry, int part, Consumer<ClientReport> toAll, Supplier<Beacon> beacon) {
+    Feed(Registry registry, int part, Supplier<Beacon> beacon) {
 
         this.beacon = beacon;
         this.clock = registry.clock().rising();
         this.registry = registry;
         this.part = part;
         this.shard = registry.shards().get(part);
-        this.toAll = toAll;
     }
 
     /** Starts to listen for changes and to send beacons. */
@@ -256,11 +252,6 @@ final class Feed implements ClaimListener {
                 && changed.computeIfAbsent(service, unused -> new HashSet<>(2)).add(key)) {
             changes++;
         }
-    }
-
-    @Override
-    public void onDeregistered(Registration claim) {
-        toAll.accept(ClaimMapper.report(claim, true));
     }
 
     @Override

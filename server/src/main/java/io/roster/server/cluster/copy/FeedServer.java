@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FollowerMessage;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
+import io.roster.server.cluster.member.OldRelease;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
@@ -188,6 +189,9 @@ public final class FeedServer {
         /** Why the first message of a call cannot be accepted, or null. */
         private @Nullable String problem(FollowerMessage message) {
             FollowRequest request = message.getFollow();
+            if (message.hasFollow() && request.getProtocolVersion() < ProtocolVersion.OLDEST) {
+                return OldRelease.rejection(request.getMember());
+            }
             String version = ProtocolVersion.problem(request.getProtocolVersion(), request.getOldestVersion());
             if (version != null) {
                 return "software version " + request.getSoftwareVersion() + " with " + version;
@@ -215,9 +219,7 @@ public final class FeedServer {
         private void apply(ClientReport report) {
             registry.applyReport(
                     StoredMapper.name(report.getService()),
-                    new ClaimKey(report.getClientId(), StoredMapper.key(report.getKey())),
-                    report.getStamp(),
-                    report.getRemoved());
+                    new ClaimKey(report.getClientId(), StoredMapper.key(report.getKey())));
         }
 
         /** The member reads again. */

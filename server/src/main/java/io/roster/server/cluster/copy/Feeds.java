@@ -3,7 +3,6 @@
 package io.roster.server.cluster.copy;
 
 import io.roster.proto.cluster.v1.Beacon;
-import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import java.util.List;
@@ -18,9 +17,9 @@ public final class Feeds {
 
     private final List<Feed> all;
 
-    Feeds(Registry registry, Consumer<ClientReport> reports, Supplier<Beacon> beacon) {
+    Feeds(Registry registry, Supplier<Beacon> beacon) {
         this.all = IntStream.range(0, registry.shards().size())
-                .mapToObj(part -> new Feed(registry, part, reports, beacon))
+                .mapToObj(part -> new Feed(registry, part, beacon))
                 .toList();
     }
 

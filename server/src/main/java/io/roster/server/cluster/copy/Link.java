@@ -253,10 +253,6 @@ final class Link {
         return isComplete() && loop.nowMs() - lastMessageMs < LATE_MS;
     }
 
-    boolean canRelay() {
-        return isCurrent() && runs.known().getProtocolVersion() >= ProtocolVersion.RELAYS_AND_TOMBSTONES;
-    }
-
     MemberTransport transport() {
         return transport;
     }
@@ -362,15 +358,8 @@ final class Link {
 
     /** A client of the member has sent a heartbeat to this server. Called on the loops of services. */
     private void onHeartbeat(ClientRegistration registration) {
-        ClientReport report = ClaimMapper.report((Registration) registration, false);
+        ClientReport report = ClaimMapper.report((Registration) registration);
         loop.run(() -> reports.addHeartbeat(report));
-    }
-
-    /** Sends a deregistration if the member is connected and knows no tombstones. */
-    void send(ClientReport report) {
-        if (runs.known().getProtocolVersion() < ProtocolVersion.RELAYS_AND_TOMBSTONES) {
-            reports.send(report);
-        }
     }
 
     MemberView view(Follower.Progress progress) {

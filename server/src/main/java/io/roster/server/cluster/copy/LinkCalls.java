@@ -105,9 +105,9 @@ final class LinkCalls {
                 });
             }
         });
-        // A member of version 1 refuses this part, which is an answer, too.
+
         ping.send(FollowerMessage.newBuilder()
-                .setFollow(context.identity().toBuilder().setPing(true).setPart(-1))
+                .setFollow(context.identity().toBuilder().setPing(true))
                 .build());
     }
 

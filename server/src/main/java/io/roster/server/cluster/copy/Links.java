@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.copy;
 
-import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
@@ -148,10 +147,5 @@ public final class Links {
     /** Whether another member still receives registrations from this one: then only the connection to it is broken. */
     boolean isConnectedElsewhere(Member member) {
         return links.stream().anyMatch(link -> link.connectedMembers().contains(member.name()));
-    }
-
-    /** A client has removed a registration, which other members may still have. Any thread. */
-    void reportToAll(ClientReport report) {
-        loop.run(() -> links.forEach(link -> link.send(report)));
     }
 }

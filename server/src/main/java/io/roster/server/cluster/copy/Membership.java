@@ -87,7 +87,7 @@ public final class Membership {
         this.streams = streams;
         this.loop = registry.shards().get(0).loop();
         this.startMs = loop.nowMs();
-        this.feeds = new Feeds(registry, report -> links().reportToAll(report), () -> view.beacon());
+        this.feeds = new Feeds(registry, () -> view.beacon());
         FeedStart start = FeedStart.newBuilder()
                 .setProtocolVersion(ProtocolVersion.NEWEST)
                 .setOldestVersion(ProtocolVersion.OLDEST)

@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolVersion {
 
     static final int NEWEST = 2;
-    static final int OLDEST = 1;
-
-    /** From this version on, members relay calls and send tombstones. */
-    static final int RELAYS_AND_TOMBSTONES = 2;
+    static final int OLDEST = 2;
 
     private ProtocolVersion() {}
 

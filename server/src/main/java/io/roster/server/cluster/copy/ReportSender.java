@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a member the heartbeats and deregistrations that its clients have sent to this server. Deregistrations are sent at once, heartbeats together, because
- * their timeouts are much longer. Confined to the loop of the link.
+ * Sends a member the heartbeats that its clients have sent to this server. They are sent together, because their
+ * timeouts are much longer. Confined to the loop of the link.
  */
 final class ReportSender {
 
@@ -36,13 +36,6 @@ final class ReportSender {
     void addHeartbeat(ClientReport report) {
         if (heartbeats.size() < MAX_HEARTBEATS) {
             heartbeats.add(report);
-        }
-    }
-
-    /** Sends a report now if there is a connection. */
-    void send(ClientReport report) {
-        if (call != null) {
-            call.send(message(List.of(report)));
         }
     }
 

@@ -34,7 +34,7 @@ record Route(MemberTransport first, List<String> members) {
                 return route;
             }
             Link link = unvisited.remove(last);
-            if (link != null && link.canRelay()) {
+            if (link != null && link.isCurrent()) {
                 link.connectedMembers().stream().map(route::then).forEach(found::add);
             }
         }

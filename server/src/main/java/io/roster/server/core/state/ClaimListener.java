@@ -14,12 +14,6 @@ public interface ClaimListener {
     /** The {@link RegistryShard#claims} or the {@link RegistryShard#tombstones} of an instance have changed. */
     void onChange(ServiceName service, InstanceKey key);
 
-    /**
-     * A client that sends heartbeats has removed a registration. It may have registered the instance with another
-     * server before, which must remove it, too.
-     */
-    void onDeregistered(Registration claim);
-
     /** All changes until now can be seen by readers. */
     void onBatchEnd();
 }

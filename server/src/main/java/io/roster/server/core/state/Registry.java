@@ -182,15 +182,12 @@ public final class Registry {
     }
 
     /**
-     * Applies a request that a client of this server has sent to another server of the cluster: a heartbeat for a registration, or its
-     * removal. A registration that has ended is not renewed, and one with a newer stamp is not removed.
-     *
-     * @param stamp the stamp of the registration that the other server knows
+     * Applies a heartbeat that a client of this server has sent to another server of the cluster. A registration that has
+     * ended is not renewed.
      */
-    public void applyReport(ServiceName service, ClaimKey claim, long stamp, boolean isRemoved) {
+    public void applyReport(ServiceName service, ClaimKey claim) {
         RegistryShard shard = shardOf(service);
-        shard.loop()
-                .run(() -> shard.edit(service, target -> target.applyReport(claim, stamp, isRemoved), Ack.ignored()));
+        shard.loop().run(() -> shard.edit(service, target -> target.applyReport(claim), Ack.ignored()));
     }
 
     /** Removes all registrations of a closed client. If it was lost, self-preservation may hold this back. */

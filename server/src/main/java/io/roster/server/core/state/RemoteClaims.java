@@ -245,7 +245,7 @@ final class RemoteClaims {
             claim.traffic(remote.traffic());
         } else if (TrafficRules.slowStartMs(service.settings(), instance) > 0
                 && service.claims(instance.key()).isEmpty()) {
-            // An older server counts from the registration.
+            // Its server does not know the rule yet, so it counts from the registration.
             claim.traffic(new TrafficRecord(StampClock.wallClockMs(remote.stamp(), clock.leadMs()), List.of()));
         }
         claims.replace(former, claim, claim.bytes());
@@ -352,9 +352,7 @@ final class RemoteClaims {
     /** A client has asked this server to remove a claim, which it may have registered with another one. */
     void deregister(Registration claim) {
         remove(claim);
-        if (listener != null && claim.isLeased()) {
-            listener.onDeregistered(claim);
-        }
+
         removeOrphans(claim.state(), claim.instance().key());
         // The client may move to a server that still has the claim. Other clients cannot be taken over.
         if (claim.isLeased() || claim.client().sessionNumber() > 0) {
@@ -378,19 +376,11 @@ final class RemoteClaims {
         }
     }
 
-    /**
-     * Applies a heartbeat or a deregistration that another server has received from a client of this server, or of a
-     * lost one.
-     */
-    void applyReport(ServiceState service, ClaimKey key, long stamp, boolean isRemoved) {
+    /** Applies a heartbeat that another server has received from a client of this server, or of a lost one. */
+    void applyReport(ServiceState service, ClaimKey key) {
         for (Registration claim : service.claims(key.key())) {
-            if (!claim.client().id().equals(key.clientId()) || (claim.isRemote() && !claim.isOrphan())) {
-                continue;
-            }
-            if (!isRemoved) {
+            if (claim.client().id().equals(key.clientId()) && (!claim.isRemote() || claim.isOrphan())) {
                 claims.recordHeartbeat(claim);
-            } else if (claim.stamp() <= stamp) {
-                remove(claim);
             }
         }
     }

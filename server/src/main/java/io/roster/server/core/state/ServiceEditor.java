@@ -281,9 +281,9 @@ final class ServiceEditor implements EditableService {
         }
     }
 
-    void applyReport(ClaimKey key, long stamp, boolean isRemoved) {
+    void applyReport(ClaimKey key) {
         if (state != null) {
-            shard.remoteClaims.applyReport(state, key, stamp, isRemoved);
+            shard.remoteClaims.applyReport(state, key);
         }
     }
 

@@ -31,8 +31,8 @@ final class CommitMark implements Closeable {
 
     static final String FILE = "committed";
 
-    /** Members of older versions keep no mark. */
-    static final int VERSION = 3;
+    /** The format version that has brought the file. */
+    private static final int VERSION = 3;
 
     private static final int CHECKED_BYTES = Integer.BYTES + 2 * Long.BYTES;
     private static final int BYTES = CHECKED_BYTES + Integer.BYTES;

@@ -30,7 +30,6 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +53,6 @@ final class LogGroup {
 
     /** What the leader had committed when it was first asked; -1 before. Used by the thread that opens the log. */
     private long committedAtStart = -1;
-
-    /** The last commit index of {@link #logCommitIndex}. Guarded by the division, like the next field. */
-    private long loggedCommit = -1;
-
-    /** The index of the entry that has it. */
-    private long loggedAt = -1;
 
     /** Until then, nothing is written before all members have joined. */
     private volatile long awaitsAllUntil = System.nanoTime();
@@ -249,33 +242,12 @@ final class LogGroup {
         long confirming = answers.stream()
                 .filter(each -> each.getTerm() > 0 && each.getTerm() == leader.getTerm())
                 .count();
-        // Older releases name no term. Then all voters must answer, and no other one may claim to lead.
-        boolean isOnlyLeader = answers.size() == voters.size()
-                && answers.stream().anyMatch(each -> each.getTerm() == 0)
-                && answers.stream().filter(each -> each.getCommitted() > 0).count() == 1;
-        return confirming > voters.size() / 2 || isOnlyLeader ? leader.getCommitted() : -1;
+        return confirming > voters.size() / 2 ? leader.getCommitted() : -1;
     }
 
     /** The last entry that this server knows to be committed. */
     long committed() {
         return division.getRaftLog().getLastCommittedIndex();
-    }
-
-    /** A leader appends its commit index, for members that keep no {@link CommitMark}. It leaves with the next call. */
-    void logCommitIndex() {
-        // Ratis appends and changes its role under this monitor.
-        synchronized (division) {
-            RaftLog entries = division.getRaftLog();
-            if (!info().isLeaderReady()) {
-                return;
-            }
-            long committed = committed();
-            // The entry that was appended here needs no further one.
-            if (committed > loggedCommit && (committed != loggedAt || loggedAt > loggedCommit + 1)) {
-                loggedCommit = committed;
-                loggedAt = entries.appendMetadata(info().getCurrentTerm(), committed);
-            }
-        }
     }
 
     /** Whether everything has been applied that was committed when the leader was first asked. */

@@ -37,12 +37,6 @@ final class OtherCopies {
 
     private static final long ATTEMPT_MS = 25;
 
-    /** All released servers can apply it. */
-    private static final int FIRST_VERSION = 1;
-
-    /** A server that names no version refuses calls of more than 4 MiB. A longer entry would stop its copy of the log. */
-    private static final int MAX_BYTES_WITHOUT_VERSION = (4 << 20) - 4_096;
-
     /** The version that all members could apply once: so the majority can go on while one of them is down. */
     private static final String FILE = "common-version";
 
@@ -69,7 +63,9 @@ final class OtherCopies {
         this.file = directory.resolve(FILE);
         // A full disk or a power failure may have emptied the file. Then the members ask each other again.
         String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-        this.common = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : FIRST_VERSION;
+        int saved = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        // A member that is down may have had an older release, but cannot return with it.
+        this.common = Math.max(saved, VersionTable.OLDEST_MEMBER);
     }
 
     /** Asks the other members. Returns at once. */
@@ -89,7 +85,7 @@ final class OtherCopies {
         }
     }
 
-    /** Waits a moment until the members have said what they can apply. Otherwise the first commands would be written for version 1. */
+    /** Waits a moment until the members have said what they can apply. Otherwise the first commands of a new feature would be rejected. */
     void awaitVersions() throws IOException {
         for (int i = 0;
                 i < ATTEMPTS
@@ -144,11 +140,6 @@ final class OtherCopies {
                 .orElse(-1);
     }
 
-    /** Whether a member that answers cannot apply this version. */
-    boolean hasOlderThan(int version) {
-        return statuses.values().stream().anyMatch(status -> status.getVersion() < version);
-    }
-
     /** The newest version that all members could apply once. */
     int commonVersion() {
         return Math.min(common, VersionTable.KNOWN.newest());
@@ -169,10 +160,10 @@ final class OtherCopies {
         return List.copyOf(differing);
     }
 
-    /** Why a command of this version and length cannot be written yet, or null. */
+    /** Why a command of this version cannot be written yet, or null. */
     @Nullable
-    String obstacle(int version, int bytes) {
-        if (version <= FIRST_VERSION && bytes <= MAX_BYTES_WITHOUT_VERSION) {
+    String obstacle(int version) {
+        if (version <= VersionTable.OLDEST_MEMBER) {
             return null;
         }
         for (String member : peers.others()) {

@@ -330,9 +330,7 @@ public final class RatisLog implements CommandLog {
                 copies.ask();
                 Objects.requireNonNull(mark).force();
             }
-            if (copies.hasOlderThan(CommitMark.VERSION)) {
-                group.logCommitIndex();
-            }
+
             copies.compare();
             takeSnapshotIfLong();
         } catch (RuntimeException failure) {

@@ -128,7 +128,7 @@ final class Writes {
         this.applier = applier;
     }
 
-    /** Whether an entry came through this server. Only a hint: it is false for servers of older releases. */
+    /** Whether an entry came through this server. Only a hint. */
     static boolean isFrom(RaftPeerId server, LogEntryProto entry) {
         ByteBuffer client = entry.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer();
         return client.remaining() >= Long.BYTES && client.getLong() == origin(server);
@@ -148,7 +148,7 @@ final class Writes {
 
     /** Writes a command; see {@link CommandLog#append}. */
     CompletableFuture<Void> add(byte[] command) {
-        String obstacle = copies.obstacle(applier.version(command), command.length);
+        String obstacle = copies.obstacle(applier.version(command));
         if (obstacle != null) {
             return CompletableFuture.failedFuture(new CommandLog.NotUpdatedException(obstacle));
         }
@@ -318,7 +318,7 @@ final class Writes {
     CompletableFuture<LogWriteResult> writeFor(LogWrite write) {
         byte[] entry = write.getEntry().toByteArray();
         try {
-            String obstacle = copies.obstacle(LogEntries.check(applier, entry), entry.length);
+            String obstacle = copies.obstacle(LogEntries.check(applier, entry));
             if (obstacle != null) {
                 // The caller may know of an update that this server does not know of yet. It tries again.
                 copies.ask();

@@ -138,7 +138,7 @@ class LogCallStreamTest {
     }
 
     @Test
-    void nothingIsSentToAMemberOfAnEarlierRelease() {
+    void nothingIsSentToAMemberThatRejectsTheStream() {
         knowsStreams = false;
         LogCallStream stream = LogCallStream.open(channel);
 

@@ -213,7 +213,13 @@ class MembershipTest {
         assertThat(answerTo(request.setOldestVersion(ProtocolVersion.NEWEST + 1)
                         .setSoftwareVersion("9.0")
                         .build()))
-                .isEqualTo("software version 9.0 with protocol versions 3 to 4 (expected: 1 to 2)");
+                .isEqualTo("software version 9.0 with protocol versions 3 to 4 (expected: 2 to 2)");
+    }
+
+    @Test
+    void aServerOfTheFirstProtocolIsToldBothWaysToUpgrade() {
+        assertThat(answerTo(requestOfThirdMember().setProtocolVersion(1).build()))
+                .contains("Upgrade all servers to 0.4 first", "stop all servers and upgrade them together");
     }
 
     @Test

@@ -51,8 +51,6 @@ class CommitIndexTest {
     /** The entries that the third member has accepted or sent, by index. */
     private final Map<Long, LogEntryProto> received = new ConcurrentSkipListMap<>();
 
-    private volatile boolean isThirdOlder;
-
     @BeforeEach
     void start() {
         logs = new ConnectedLogs(folder, 3);
@@ -129,28 +127,6 @@ class CommitIndexTest {
         assertThat(third.applied()).contains("one");
     }
 
-    @Test
-    void anOlderMemberFindsTheCommitIndexInItsLog() throws Exception {
-        isThirdOlder = true;
-        logs.openAll();
-        append(first, "one");
-        eventually(() -> third.applied().contains("one"));
-        long written = received.values().stream()
-                .filter(LogEntryProto::hasStateMachineLogEntry)
-                .mapToLong(LogEntryProto::getIndex)
-                .max()
-                .orElseThrow();
-        eventually(() -> received.values().stream()
-                .anyMatch(entry -> entry.getMetadataEntry().getCommitIndex() >= written));
-        logs.disconnect(third);
-
-        crash(third);
-        Files.delete(third.directory().resolve(CommitMark.FILE));
-        third.open();
-
-        eventually(() -> third.applied().contains("one"));
-    }
-
     private LogAnswer observed(LogCall call, LogAnswer answer) {
         try {
             AppendEntriesRequestProto.parseFrom(call.getAppend().toByteArray())
@@ -159,11 +135,7 @@ class CommitIndexTest {
         } catch (IOException malformed) {
             throw new UncheckedIOException(malformed);
         }
-        return isThirdOlder && answer.hasStatus()
-                ? answer.toBuilder()
-                        .setStatus(answer.getStatus().toBuilder().setVersion(2))
-                        .build()
-                : answer;
+        return answer;
     }
 
     /** Stops a member, and takes back the snapshot that this writes. */

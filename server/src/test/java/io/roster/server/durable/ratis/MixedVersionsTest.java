@@ -37,7 +37,7 @@ class MixedVersionsTest {
     @TempDir
     private Path folder;
 
-    /** The servers that can apply version 2. */
+    /** The servers that can apply version 4. */
     private final Set<Member> updated = ConcurrentHashMap.newKeySet();
 
     private ConnectedLogs logs;
@@ -58,8 +58,8 @@ class MixedVersionsTest {
     private LogAnswer withVersion(LogAnswer answer, Member of) {
         LogAnswer.Builder changed = answer.toBuilder();
         if (answer.hasStatus()) {
-            // A server of the first version does not say which one it has.
-            changed.getStatusBuilder().setVersion(updated.contains(of) ? 2 : 0);
+
+            changed.getStatusBuilder().setVersion(updated.contains(of) ? 4 : 3);
         }
         return changed.build();
     }

@@ -10,6 +10,7 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.ClusterFeature;
 import io.roster.server.durable.LogPeers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OtherCopiesTest {
 
@@ -92,27 +95,25 @@ class OtherCopiesTest {
         running.put("b:1", LogStatus.getDefaultInstance());
         copies.ask();
         copies.compare();
-        assertThat(copies.differing()).as("an earlier server has no digests").isEmpty();
+        assertThat(copies.differing()).as("a closed log has no digests").isEmpty();
     }
 
     @Test
     void theMemberToUpdateIsNamed() throws IOException {
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", version(2));
+        running.put("b:1", version(4));
         copies.ask();
-        assertThat(copies.obstacle(1, 100)).as("a command of the first version").isNull();
-        assertThat(copies.obstacle(2, 100))
+        assertThat(copies.obstacle(4))
                 .isEqualTo("c:1 has not said whether it can apply this change: start that server first");
-
-        // A server of the first version does not say which one it has.
-        running.put("c:1", LogStatus.getDefaultInstance());
-        copies.ask();
-        assertThat(copies.obstacle(2, 100)).isEqualTo("c:1 cannot apply this change: update that server first");
 
         running.put("c:1", version(3));
         copies.ask();
-        assertThat(copies.obstacle(2, 100)).isNull();
-        assertThat(copies.obstacle(3, 100)).isEqualTo("b:1 cannot apply this change: update that server first");
+        assertThat(copies.obstacle(4)).isEqualTo("c:1 cannot apply this change: update that server first");
+
+        running.put("c:1", version(5));
+        copies.ask();
+        assertThat(copies.obstacle(4)).isNull();
+        assertThat(copies.obstacle(5)).isEqualTo("b:1 cannot apply this change: update that server first");
     }
 
     @Test
@@ -139,34 +140,33 @@ class OtherCopiesTest {
 
     @Test
     void aMemberThatIsDownDoesNotMatterIfAllWereUpdatedBefore() throws IOException {
-        running.put("b:1", version(2));
-        running.put("c:1", version(2));
+        running.put("b:1", version(4));
+        running.put("c:1", version(4));
         new OtherCopies(peers, folder, digests).ask();
 
         running.remove("c:1");
         OtherCopies afterRestart = new OtherCopies(peers, folder, digests);
-        assertThat(afterRestart.obstacle(2, 100)).isNull();
+        assertThat(afterRestart.obstacle(4)).isNull();
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(2, 100)).isNull();
-        assertThat(afterRestart.obstacle(3, 100)).isNotNull();
+        assertThat(afterRestart.obstacle(4)).isNull();
+        assertThat(afterRestart.obstacle(5)).isNotNull();
 
-        running.put("c:1", version(1));
+        running.put("c:1", version(3));
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(2, 100))
+        assertThat(afterRestart.obstacle(4))
                 .as("the earlier version was started again")
                 .isEqualTo("c:1 cannot apply this change: update that server first");
     }
 
-    @Test
-    void aLongCommandWaitsForAServerThatCannotReceiveIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "1", "2"})
+    void aMajorityWritesAllOfThePreviousReleaseWhateverTheMembersHadBefore(String saved) throws IOException {
+        Files.writeString(folder.resolve("common-version"), saved);
+        running.put("b:1", version(4));
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", LogStatus.getDefaultInstance());
         copies.ask();
-        assertThat(copies.obstacle(1, 3 << 20)).isNull();
-        assertThat(copies.obstacle(1, 4 << 20)).isEqualTo("b:1 cannot apply this change: update that server first");
 
-        running.put("b:1", LogStatus.newBuilder().setVersion(1).build());
-        copies.ask();
-        assertThat(copies.obstacle(1, 4 << 20)).isNull();
+        assertThat(copies.obstacle(3)).isNull();
+        assertThat(copies.clusterVersion()).isEqualTo(3);
     }
 }

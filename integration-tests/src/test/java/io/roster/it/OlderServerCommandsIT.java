@@ -3,7 +3,6 @@
 package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -19,9 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A drain of one namespace in a cluster with a released server that does not know scopes. */
+/** Today's commands against a released server that knows neither scopes, audit searches nor secrets. */
 @Tag("upgrade")
-class ScopedDrainUpgradeIT {
+class OlderServerCommandsIT {
 
     private static final Path RELEASED =
             ProgramHome.PROGRAMS.resolve("released-servers/0.3.jar").toAbsolutePath();
@@ -33,51 +32,34 @@ class ScopedDrainUpgradeIT {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    void theOldServerRejectsItAndAppliesThatOfAnUpgradedOne() throws Exception {
+    void theyWorkOrSayThatTheServerIsTooOld() throws Exception {
         assumeTrue(Files.exists(RELEASED), "the released server 0.3 is not built");
-        try (ClusterProcesses cluster =
-                new ClusterProcesses(2, false, Map.of(RosterProcess.SERVER_JAR, RELEASED.toString()))) {
-            cluster.server(1).stop();
-            cluster.restart(1, Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()));
-            int old = cluster.ports().get(0);
-            int upgraded = cluster.ports().get(1);
-            // The first change creates the Raft log, and is rejected until both servers have joined it.
-            await().atMost(Timeouts.EVENT)
-                    .untilAsserted(() -> post(
-                            upgraded, "Config/Publish", 200, "{\"key\": {\"dataId\": \"a\"}, \"content\": \"a\"}"));
+        int old = RosterProcess.freePorts();
+        RosterProcess server = RosterProcess.startOn(old, Map.of(RosterProcess.SERVER_JAR, RELEASED.toString()));
+        try (server) {
             for (String namespace : NAMESPACES) {
                 post(old, "Registry/RegisterInstance", 200, """
                     {"service": {"namespace": "%s", "name": "billing"}, "instance": {"ip": "127.0.0.9", "port": 1,
                      "metadata": {"preserved.heart.beat.timeout": "3600000", "preserved.ip.delete.timeout": "3600000"}}}
                     """.formatted(namespace));
             }
-            awaitListedIn(cluster, NAMESPACES);
 
             // A command sends protobuf over HTTP to the main port, and gRPC to the other.
             assertThat(run(old, DRAIN, 1)).contains(TOO_OLD);
             assertThat(run(old + 1_000, DRAIN, 1)).contains(TOO_OLD);
             assertThat(run(old, "rehearse stop --app billing -n test", 1)).contains(TOO_OLD);
-            String json = """
-                {"force": true, "selector": {"scoped": {"app": "billing", "scope": {"namespace": "test"}}}}""";
-            post(old, "Drains/Drain", 400, json);
             assertThat(listedIn(old)).isEqualTo(NAMESPACES);
 
-            post(upgraded, "Drains/Drain", 200, json);
-            awaitListedIn(cluster, List.of("prod"));
+            assertThat(run(old, "drain --app billing --force", 0)).contains("Scope: all namespaces");
+            assertThat(listedIn(old)).isEmpty();
             assertThat(run(old, "undrain -n test", 1)).contains(TOO_OLD);
             assertThat(run(old, "undrain --app billing -n test", 1)).contains(TOO_OLD);
-            assertThat(run(old, "undrain", 0)).containsPattern("--app billing +1");
+            assertThat(run(old, "undrain", 0)).containsPattern("--app billing +2");
             run(old, "undrain --app billing", 0);
-            awaitListedIn(cluster, NAMESPACES);
+            assertThat(listedIn(old)).isEqualTo(NAMESPACES);
 
-            assertThat(run(old, "drain --app billing --force", 0)).contains("Scope: all namespaces");
-            awaitListedIn(cluster, List.of());
-            run(upgraded + 1_000, "undrain --app billing -n test", 0);
-            awaitListedIn(cluster, List.of("test"));
-
-            // The old server's drains are missing from the audit log, and the command says so.
-            assertThat(run(upgraded, "audit billing", 1)).contains("Undrain", "an older version");
             assertThat(run(old, "audit billing", 1)).contains("this older server cannot search");
+            assertThat(run(old, "secret status", 1)).contains("may be too old");
         }
     }
 
@@ -86,13 +68,6 @@ class ScopedDrainUpgradeIT {
                 RosterProcess.run(Map.of(), (line + " --server=127.0.0.1:" + port).split(" ", -1))) {
             assertThat(command.exitCode()).as("%s: %s", line, command.output()).isEqualTo(exitCode);
             return String.join("\n", command.output());
-        }
-    }
-
-    private void awaitListedIn(ClusterProcesses cluster, List<String> namespaces) {
-        for (int port : cluster.ports()) {
-            await().atMost(Timeouts.EVENT)
-                    .untilAsserted(() -> assertThat(listedIn(port)).isEqualTo(namespaces));
         }
     }
 
