@@ -47,7 +47,7 @@ assert.match(await shown(await call('Config/Get', { key })), /^配置 \S*missing
 const invalid = await call('Config/Publish', { key, content: '{', type: 'json' });
 assert.match(await shown(invalid), /^content：第 1 行第 2 列：.*（应为：正确的 json，或强制发布）$/);
 
-// An older member sends no code, and a newer one may send an unknown one.
+// Plain text has no code, and a newer member may send an unknown one.
 assert.equal(await shown({ text: 'its weight is 0' }), 'its weight is 0');
 assert.equal(await shown({ text: 'new', codedText: { code: 'LEFT_LIST', arguments: [{ code: 'NEW' }] } }), 'new');
 

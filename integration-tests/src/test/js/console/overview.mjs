@@ -54,8 +54,8 @@ await open('?namespace=tset');
 await see('There is no namespace tset.');
 assert.equal(await page.getByText('No problems.').count(), 0);
 
-// An older member does not know the calls.
-await page.route('**/roster.v1.Overview/*', (route) => route.continue({ url: `${base}/roster.v1.Unknown/Call` }));
+// The calls fail.
+await page.route('**/roster.v1.Overview/*', (route) => route.abort());
 await open('?namespace=test');
-await page.getByRole('region', { name: 'Needs attention' }).getByText('A member with an older version').waitFor();
+await page.getByRole('region', { name: 'Needs attention' }).getByText('the server cannot be reached').waitFor();
 assert.equal(await page.getByText('No problems.').count(), 0);

@@ -90,10 +90,8 @@ await closed();
 assert.equal(await listed(), 12);
 assert.equal((await overrideOf('10.0.0.2')).weight, 5);
 
-// With another name, this server rejects the field as a member of an older release does.
+// A change of one key keeps the others.
 await override('10.0.0.1', { metadata: { team: 'shop' } });
-await page.route('**/SetOverride', (route) =>
-  route.continue({ postData: route.request().postData().replace('addedMetadata', 'laterField') }));
 await press(page, 'Change');
 await dialog.getByLabel('Metadata key').fill('tier');
 await dialog.getByLabel('Value').fill('silver');

@@ -55,7 +55,7 @@ await page.getByText('roster drain --zone=b -n test --force').waitFor({ state: '
 await selectNamespace('');
 await previewZone();
 assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
-// Consent to empty one service does not cover another. The second round imitates a member of an earlier release.
+// Consent to empty one service does not cover another.
 for (const late of ['late1', 'late2']) {
   await register(late, '127.0.0.12', { zone: 'b' });
   await click('Drain');
@@ -64,8 +64,6 @@ for (const late of ['late1', 'late2']) {
   await page.getByRole('link', { name: late }).waitFor();
   await see('Not applied: the effect has changed.');
   assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
-  await page.route('**/*.Drains/Drain', (route) =>
-    route.continue({ postData: route.request().postData().replace('confirmed', 'laterField') }));
 }
 await confirm('Drain', 'Drain');
 await see('Let running requests finish');

@@ -93,7 +93,7 @@ async function send(path, headers, body) {
   return answer;
 }
 
-/** Members may have different token lifetimes, and older ones do not tell theirs. The shortest one counts. */
+/** Members may have different token lifetimes. The shortest one counts. */
 let renewalMs = 300_000;
 let renewalTimer;
 let lastSession;

@@ -12,13 +12,6 @@ export const chinese = {
   'A deregistration completes when all subscribers have the new list, or after {0}.':
     '所有订阅者都有新列表后才响应注销，最迟 {0}。',
   'A file holds one namespace.': '一个文件只包含一个命名空间。',
-  'A member has an older version and lists the clients of all namespaces.':
-    '有成员版本较旧，列出了所有命名空间的客户端。',
-  'A member of an older release cannot limit this to one namespace. Select all namespaces.':
-    '旧版本的成员无法将此查询限定在一个命名空间。请选择所有命名空间。',
-  'A member runs an older release without the dependency graph.': '有成员运行的旧版本不支持依赖图。',
-  'A member with an older version got the request. This part may be out of date.':
-    '请求由旧版本的成员处理，此部分可能已过时。',
   'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',
@@ -228,8 +221,8 @@ export const chinese = {
   'In each step, the applications must stay healthy for the given time. If they fail, the change is rolled back.':
     '每一批应用都必须在规定时间内保持健康。如果失败，变更会自动回滚。',
   'Incomplete messages': '未接收完的消息',
-  'Incomplete: no answer from {0} (down, busy or an older version).':
-    '结果不完整：{0} 没有响应（已停止、繁忙或版本较旧）。',
+  'Incomplete: no answer from {0} (down or busy).':
+    '结果不完整：{0} 没有响应（已停止或繁忙）。',
   'Inherited from {0}. Publishing creates an override in {1}.': '继承自 {0}。发布将在 {1} 中创建覆盖配置。',
   'Inheriting namespaces have their own lists of listeners:': '继承的命名空间有各自的监听者列表：',
   'Inherits from': '继承自',
@@ -454,7 +447,7 @@ export const chinese = {
   'Subscribers': '订阅者',
   'Subscribes to': '订阅的服务',
   'Subscriptions': '订阅',
-  'Subscriptions on {0} are missing: no response, or an older release.': '缺少 {0} 上的订阅：无响应或版本较旧。',
+  'Subscriptions on {0} are missing: no response.': '缺少 {0} 上的订阅：无响应。',
   'Subscriptions to services that have never existed': '对从未存在的服务的订阅',
   'Suspended': '暂缓剔除',
   'Suspended evictions': '暂缓的剔除',
@@ -493,7 +486,6 @@ export const chinese = {
   'The list has not changed since {0}.': '自 {0} 以来列表没有变化。',
   'The list may be incomplete: a server reports at most {0} for all namespaces.':
     '列表可能不完整：每台服务器对所有命名空间最多报告 {0} 项。',
-  'The member that responded is too old for this. Try again.': '响应的成员版本过旧，不支持此操作。请重试。',
   'The migration is finished: syncing has stopped.': '迁移已完成：不再同步任何内容。',
   'The new passwords differ.': '两次输入的新密码不同。',
   'After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.': '更换密码后，已打开的流会继续，但不再收到新的机密。如果旧密码已泄露，运维人员还必须撤销其登录。',

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The registrations of a service as rows, and the writes that depend on what a row has shown.
-import { call, CallError } from './api.js';
+import { call } from './api.js';
 import { t } from './text.js';
 
 /**
@@ -53,9 +53,6 @@ export const pairs = (entries) => Object.entries(entries).filter(([, value]) => 
 /** @param {Override} override */
 export const overrideText = ({ enabled, weight, metadata = {} }) =>
   [...pairs({ enabled, weight }), ...pairs(metadata)].join(' ');
-
-/** Whether a member of an older release has rejected a field of the request. @param {unknown} error */
-export const isUnknownField = (error) => error instanceof CallError && error.message.includes('Cannot find field');
 
 /** @param {Service} service @returns {Promise<Row[]>} */
 export async function readRows(service) {
@@ -117,10 +114,5 @@ export async function change(service, shown, { weight, key, value }) {
     throw conflict(override);
   }
   const request = { service, instance: shown.instanceKey, weight: weight ? Number(weight) : undefined };
-  try {
-    await call('Operator/SetOverride', { ...request, addedMetadata: key ? { [key]: value } : undefined });
-  } catch (error) {
-    if (!isUnknownField(error)) throw error;
-    await call('Operator/SetOverride', { ...request, metadata: { ...override.metadata, [key]: value } });
-  }
+  await call('Operator/SetOverride', { ...request, addedMetadata: key ? { [key]: value } : undefined });
 }

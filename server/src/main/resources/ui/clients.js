@@ -15,9 +15,8 @@ export function Clients() {
   const { data, error } = useCall('Operator/ListClients', { namespace: namespace() || undefined, pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
   const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error ?? incomplete(data)} />
-    ${data && namespace() && (data.filtered
-      ? html`<p class="soft">${t('These clients register or subscribe to services in {0}. Their counts cover all namespaces.', namespace())}</p>`
-      : html`<p class="notice" role="status">${t('A member has an older version and lists the clients of all namespaces.')}</p>`)}
+    ${data && namespace()
+      && html`<p class="soft">${t('These clients register or subscribe to services in {0}. Their counts cover all namespaces.', namespace())}</p>`}
     ${data && html`<${Table} caption=${t('Clients')} paged=${Boolean(filter.after || data.nextPageToken)} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${href(`client/${encodeURIComponent(row.clientId)}`)}>${row.clientId}</a>`],
       [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],

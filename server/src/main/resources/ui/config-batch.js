@@ -5,7 +5,7 @@
 import { html, useEffect, useRef, useState } from './preact.js';
 import { incomplete } from './api.js';
 import { Checked } from './config-check.js';
-import { explained, nameOf, Outcome } from './config-parts.js';
+import { nameOf, Outcome } from './config-parts.js';
 import { Difference } from './difference.js';
 import { Action, Badge, Failure } from './parts.js';
 import { configHref } from './route.js';
@@ -46,7 +46,7 @@ function Change({ plan, startsOpen }) {
       ${isOpen && html`<${Difference} ...${contents} />`}</details>`}
     ${check && html`<${Checked} check=${check} />`}
     ${plan.run && html`<${Listeners} audience=${plan.audience} />`}
-    <${Failure} error=${error && explained(error)} />
+    <${Failure} error=${error} />
   </li>`;
 }
 

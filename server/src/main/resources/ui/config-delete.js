@@ -25,7 +25,7 @@ const Confirmation = ({ content, children, ...dialog }) => html`<${ReplaceDialog
   ${children}
   ${dialog.config.grays.length > 0 && html`<div class="notice">${t('This also ends its gray releases.')}</div>`}<//>`;
 
-/** Older members do not report an override, so this mentions the possibility. @param {object} props */
+/** @param {object} props */
 const DeleteOwn = (props) => html`<${Confirmation} ...${props} content="">
   <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}
     ${' '}${t('If a parent namespace has the same configuration, they get that one.')}</p><//>`;

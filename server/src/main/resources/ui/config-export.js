@@ -4,7 +4,7 @@
 // The dialogs that export configurations. The format of Nacos has one namespace in a file.
 import { html } from './preact.js';
 import { call } from './api.js';
-import { explained, nameOf, namespacesOf, SelectedNamespace } from './config-parts.js';
+import { nameOf, namespacesOf, SelectedNamespace } from './config-parts.js';
 import { Action, Dialog, Form } from './parts.js';
 import { t } from './text.js';
 
@@ -13,7 +13,7 @@ import { t } from './text.js';
  * @param {{namespace: string, names?: string[]}} request
  */
 async function download(request) {
-  const { archive, configs } = await call('Config/Export', request).catch((error) => Promise.reject(explained(error)));
+  const { archive, configs } = await call('Config/Export', request);
   if (!archive) throw new Error(t('There is no such configuration.'));
   const bytes = Uint8Array.from(atob(archive), (character) => character.charCodeAt(0));
   const link = document.createElement('a');

@@ -5,7 +5,7 @@
 import { html, useRef, useState } from './preact.js';
 import { call } from './api.js';
 import { Checked, Warnings } from './config-check.js';
-import { explained, nameOf, olderMember, Outcome, SelectedNamespace } from './config-parts.js';
+import { nameOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { Action, Badge, Dialog, Form, Table } from './parts.js';
 import { fromServer, t } from './text.js';
 
@@ -57,7 +57,7 @@ function Preview({ request, result, onDone }) {
     const message = t('Configurations have changed since the preview. Nothing was imported. Preview again.');
     return html`<${Outcome} error=${{ message }} />`;
   }
-  if (error) return html`<${Outcome} error=${explained(error)} />`;
+  if (error) return html`<${Outcome} error=${error} />`;
   return html`<${Table} caption=${t('Preview')} columns=${columns} filter=${false}
       rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
     <${Warnings} ...${result} />
@@ -82,9 +82,7 @@ export function Import({ onClose, onDone }) {
     const edit = edits.current;
     if (file.size > MAX_FILE_BYTES) throw new Error(t('file: {0} bytes (expected: at most 10 MiB)', file.size));
     const request = { archive: await base64Of(file), ...fields, strict: true };
-    const result = await call('Config/Import', { ...request, checkOnly: true })
-      .catch((error) => Promise.reject(explained(error)));
-    if (!result.plan) throw olderMember();
+    const result = await call('Config/Import', { ...request, checkOnly: true });
     if (edit === edits.current) setPreview({ request, result });
   };
   return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>

@@ -37,15 +37,6 @@ export const SelectedNamespace = () => (namespace()
   ? html`<input type="hidden" name="namespace" value=${namespace()} />`
   : html`<${NamespaceField} />`);
 
-export const olderMember = () => new Error(t('The member that responded is too old for this. Try again.'));
-
-/**
- * Released servers have no error code for an unknown field.
- * @param {Rejection} error
- */
-export const explained = (error) => (['unimplemented', '404'].includes(error.code ?? '')
-  || error.message.includes('Cannot find field') ? olderMember() : error);
-
 /**
  * The result of an action. It takes the focus, because it replaces the action's button.
  * @param {{error?: Rejection, children: unknown}} props

@@ -49,7 +49,7 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
     call('Config/Publish', { ...request, checkOnly: true }).then(setChecked, (error) => setChecked({ error }));
   }, []);
   const replaced = grays.find((each) => each.gray === target.gray);
-  // Older members reject baseRevision, so it is sent only where expectedRevision does not cover the base.
+  // baseRevision is needed only where expectedRevision does not cover the base.
   const guard = mode === 'gray'
     ? { ...target, expectedRevision: replaced?.revision ?? '0', baseRevision: base.revision }
     : { expectedRevision: ownRevision(key, base), baseRevision: isInherited(key, base) ? base.revision : undefined };

@@ -36,7 +36,7 @@ export function Config({ path: [namespace, group, dataId] }) {
   const key = { namespace, group, dataId };
   const { state, error, onPublished } = useVersions(key);
   const rollout = useOperatorCall('Config/GetRollout', { key });
-  // Only operators learn the revision of a rollout, and older members do not report it.
+  // Only operators learn the revision of a rollout.
   const revision = rollout.error?.code === 'not_found' ? '0' : rollout.data?.revision;
   const canary = state?.grays.find((each) => (revision ? each.revision === revision : isRollout(each)));
   const config = state && { ...state, canary, grays: state.grays.filter((each) => each !== canary) };

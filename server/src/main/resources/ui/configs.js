@@ -8,7 +8,7 @@ import { Batch } from './config-batch.js';
 import { CopySelected } from './config-compare.js';
 import { Export, ExportSelected } from './config-export.js';
 import { Import } from './config-import.js';
-import { explained, mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
+import { mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { planDeletion } from './config-plans.js';
 import { Action, Dialog, Failure, Form, Pages, Table, useFilter } from './parts.js';
 import { RunningRollouts } from './rollout.js';
@@ -97,7 +97,7 @@ function List({ query, pages, refresh, openDialog, onDone }) {
     ${label}</button>`);
   const next = data?.nextPageToken;
   const isPaged = Boolean(next || scope.pageToken);
-  return html`<${Failure} error=${error && explained(error)} />
+  return html`<${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, onDone)}
       empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
       filter=${false} paged=${isPaged} selection=${deleted ? undefined : toolbar} />`}

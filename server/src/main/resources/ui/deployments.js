@@ -4,7 +4,6 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
-import { isUnknownField } from './claims.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
 import { Success } from './success.js';
@@ -48,12 +47,8 @@ async function drainAsConfirmed(request, effect) {
     return await call('Drains/Drain', { ...request, confirmed: { instances: effect.instances, services } });
   } catch (error) {
     if (error.code === 'aborted') return null;
-    if (!isUnknownField(error)) throw error;
+    throw error;
   }
-  // A member of an earlier release cannot compare.
-  const outcome = (of) => JSON.stringify(of, ['services', 'service', 'namespace', 'group', 'name', 'instances', 'healthyAfter', 'loss']);
-  const current = await call('Drains/Rehearse', { selector: request.selector });
-  return outcome(current) === outcome(effect) ? call('Drains/Drain', request) : null;
 }
 
 const namesOf = (effects) => effects.map(({ service }) => `${service.name} (${service.namespace}/${service.group})`).join(', ');

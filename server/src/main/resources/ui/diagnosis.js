@@ -5,7 +5,6 @@
 import { html, useState } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
 import { Action, address, callerNames, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
-import { isUnknownField } from './claims.js';
 import { isSelected, namespace } from './route.js';
 import { saveSettings } from './service-settings.js';
 import { Success } from './success.js';
@@ -36,11 +35,7 @@ function Why() {
     setStory(null);
     const [, ip, port] = /^\[?(.*?)]?:(\d+)$/.exec(instance.trim()) ?? [];
     const request = { caller: caller.trim(), instance: { ip, port }, atMs: time ? new Date(time).getTime() : 0 };
-    try {
-      setStory(await call('Diagnosis/Why', { ...request, namespace: namespace() || undefined }));
-    } catch (error) {
-      throw isUnknownField(error) ? new Error(t('A member of an older release cannot limit this to one namespace. Select all namespaces.')) : error;
-    }
+    setStory(await call('Diagnosis/Why', { ...request, namespace: namespace() || undefined }));
   };
   const rows = story && [...story.changes ?? [], ...story.deliveries ?? [], { atMs: story.atMs, text: t('the call') }]
     .sort((a, b) => a.atMs - b.atMs).map((each, key) => ({ ...each, key }));

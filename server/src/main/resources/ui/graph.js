@@ -40,7 +40,7 @@ function useRefreshed(method, request, everyTicks) {
  */
 function Gaps({ graph: { silentMembers, starting, migrating, ambiguous, truncated } }) {
   return [
-    silentMembers && t('Subscriptions on {0} are missing: no response, or an older release.', silentMembers.join(', ')),
+    silentMembers && t('Subscriptions on {0} are missing: no response.', silentMembers.join(', ')),
     starting && t('A server has just started. Some subscribers may not have reconnected yet.'),
     migrating && t('A migration is running. Subscribers at the source registry are missing.'),
     ambiguous && t('Dependencies may be missing: clients without an application name share an address.'),
@@ -111,9 +111,7 @@ export function ServiceGraph({ service }) {
     load('d3-hierarchy.js').then(() => setLibrary({ isLoaded: true }), (error) => setLibrary({ error }));
   }, []);
   const { data, error } = useRefreshed('Dependencies/GetDependencies', { service }, GRAPH_TICKS);
-  const isOlder = ['unimplemented', '404'].includes(String(error?.code));
-  const failure = isOlder ? { message: t('A member runs an older release without the dependency graph.') } : error;
-  return html`<section class="card graph"><${Failure} error=${library.error ?? failure} />
+  return html`<section class="card graph"><${Failure} error=${library.error ?? error} />
     ${data && library.isLoaded && html`<${Neighbourhood} key=${keyOf(service)} graph=${data} />`}</section>`;
 }
 

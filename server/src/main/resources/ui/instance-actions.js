@@ -4,7 +4,7 @@
 // What an operator can do with selected instances.
 import { html } from './preact.js';
 import { call } from './api.js';
-import { change, enable, isUnknownField, overrideText, removeOverride } from './claims.js';
+import { change, enable, overrideText, removeOverride } from './claims.js';
 import { t } from './text.js';
 
 /**
@@ -25,9 +25,8 @@ import { t } from './text.js';
 
 /** @param {Service} service @param {Row} row @param {number} minHealthy @returns {Promise<Result>} */
 async function drain(service, row, minHealthy) {
-  const request = { service, instance: row.instanceKey };
-  const { propagation, ignoringEmptyList, migrating } = await call('Operator/Drain', { ...request, minHealthy })
-    .catch((error) => (isUnknownField(error) ? call('Operator/Drain', request) : Promise.reject(error)));
+  const request = { service, instance: row.instanceKey, minHealthy };
+  const { propagation, ignoringEmptyList, migrating } = await call('Operator/Drain', request);
   const notes = [
     !propagation.complete && t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0),
     propagation.problem,

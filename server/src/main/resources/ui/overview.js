@@ -4,7 +4,7 @@ import { html } from './preact.js';
 import { call } from './api.js';
 import { access, Action, Failure, mayEverywhere, Scope } from './parts.js';
 import { Plot } from './plot.js';
-import { callNew, silence, usePoll } from './poll.js';
+import { silence, usePoll } from './poll.js';
 import { PAUSE_MS, Problems } from './problems.js';
 import { href } from './route.js';
 import { bytes, count, duration, number, t } from './text.js';
@@ -37,7 +37,7 @@ function Plots({ samples = [], sinceMs, untilMs, stepMs }) {
 }
 
 function LastHour() {
-  const { data, error } = usePoll(() => callNew('Overview/ListSamples'), SAMPLES_PAUSE_MS);
+  const { data, error } = usePoll(() => call('Overview/ListSamples'), SAMPLES_PAUSE_MS);
   return html`<section class="card overview">
     <div class="head"><h2>${t('Last hour')}</h2><${Scope} namespace=${null} /></div>
     <${Failure} error=${error ?? silence(data)} />

@@ -3,7 +3,6 @@
 
 // Data that is read at a fixed rate, however often the registry changes.
 import { useEffect, useState } from './preact.js';
-import { call, CallError } from './api.js';
 import { t } from './text.js';
 
 /**
@@ -46,18 +45,8 @@ export function usePoll(load, pauseMs) {
 }
 
 /**
- * Calls a method that older members lack.
- * @param {string} method
- * @param {object} request
- */
-export const callNew = (method, request = {}) => call(method, request).catch((error) => {
-  if (!['404', 'unimplemented', 'not_found'].includes(String(error.code))) throw error;
-  throw new CallError(error.code, t('A member with an older version got the request. This part may be out of date.'));
-});
-
-/**
  * An error to show beside a response that lacks some members.
  * @param {{silentMembers?: string[]}} [data]
  */
 export const silence = (data) => data?.silentMembers
-  && { message: t('Incomplete: no answer from {0} (down, busy or an older version).', data.silentMembers.join(', ')) };
+  && { message: t('Incomplete: no answer from {0} (down or busy).', data.silentMembers.join(', ')) };

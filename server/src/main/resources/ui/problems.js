@@ -5,7 +5,7 @@
 import { html, useState } from './preact.js';
 import { call, incomplete } from './api.js';
 import { access, Badge, Failure, mayEverywhere } from './parts.js';
-import { callNew, silence, usePoll } from './poll.js';
+import { silence, usePoll } from './poll.js';
 import { problemGroups } from './problem-groups.js';
 import { namespace } from './route.js';
 import { count, t } from './text.js';
@@ -22,10 +22,7 @@ async function loadDrains() {
   const scopes = mayEverywhere('operate')
     ? [namespace() || '*']
     : [...new Set(operated)].filter((each) => !namespace() || each === namespace());
-  const lists = await Promise.all(scopes.map((each) => callNew('Drains/ListDrains', { scope: { namespace: each } })));
-  if (lists.some((list) => !list.scope)) {
-    throw new Error(t('A member with an older version got the request. This part may be out of date.'));
-  }
+  const lists = await Promise.all(scopes.map((each) => call('Drains/ListDrains', { scope: { namespace: each } })));
   return lists.flatMap((list) => [...list.drains ?? [], ...list.singleDrains ?? []]);
 }
 
@@ -66,11 +63,11 @@ function Group({ title, kind, rows, total = rows.length, isCut }) {
  */
 export function Problems({ server }) {
   const isOperator = mayEverywhere('operate');
-  const found = usePoll(() => callNew('Overview/ListProblems', { namespace: namespace() }), PAUSE_MS);
+  const found = usePoll(() => call('Overview/ListProblems', { namespace: namespace() }), PAUSE_MS);
   const members = usePoll(async () => (isOperator ? call('Operator/ListMembers') : {}), PAUSE_MS);
   // With a namespace, the call denies users who operate nothing in it.
   const scope = { namespace: isOperator ? namespace() : '' };
-  const rollouts = usePoll(() => callNew('Config/ListRollouts', scope), PAUSE_MS);
+  const rollouts = usePoll(() => call('Config/ListRollouts', scope), PAUSE_MS);
   const drains = usePoll(loadDrains, PAUSE_MS);
   const known = usePoll(checkNamespace, PAUSE_MS);
   const all = [found, server, members, rollouts, drains, known];

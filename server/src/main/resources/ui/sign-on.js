@@ -67,7 +67,6 @@ export function SignOn() {
   /** @type {[Provider[], (next: Provider[]) => void]} */
   const [providers, setProviders] = useState([]);
   useEffect(() => {
-    // A member of an older release has no such route.
     signOnProviders().then(setProviders, () => setProviders([]));
     return () => {
       failure = null;

@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The overview's timeline of deployments, configuration changes and operators' actions.
+import { call } from './api.js';
 import { html, useState } from './preact.js';
 import { Badge, Failure, mayEverywhere } from './parts.js';
-import { callNew, silence, usePoll } from './poll.js';
+import { silence, usePoll } from './poll.js';
 import { by, configRow, joined, serviceRow } from './problem-groups.js';
 import { Subject } from './problems.js';
 import { href, namespace, serviceHref } from './route.js';
@@ -72,7 +73,7 @@ function Entry({ atMs, deployment, config, action }) {
 
 /** @returns {unknown} */
 export function Timeline() {
-  const { data, error } = usePoll(() => callNew('Overview/GetTimeline', { namespace: namespace() }), PAUSE_MS);
+  const { data, error } = usePoll(() => call('Overview/GetTimeline', { namespace: namespace() }), PAUSE_MS);
   const [isOpen, setOpen] = useState(false);
   /** @type {TimelineEvent[]} */
   const events = data?.events ?? [];

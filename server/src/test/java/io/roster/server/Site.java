@@ -44,6 +44,7 @@ import io.roster.server.admin.Admin;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.BearerToken;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
@@ -135,7 +136,11 @@ final class Site implements AutoCloseable {
         Members members = admin().context().members();
         eventually(() -> {
             assertThat(members.all()).hasSize(count).allMatch(MemberView::isKnown);
-            assertThat(members.others().versions(1_000).join().problem()).isEmpty();
+            assertThat(members.others()
+                            .subscribers(new ServiceName("public", "DEFAULT_GROUP", "any"))
+                            .join()
+                            .problem())
+                    .isEmpty();
         });
     }
 

@@ -208,7 +208,7 @@ final class ConfigEdit {
                         entry.history().get(0), entry.currentRevision(), start.steps(), 0, start.progress(), null)));
     }
 
-    static void checkStart(@Nullable ConfigEntry entry, ConfigCommand.StartRollout start) {
+    private static void checkStart(@Nullable ConfigEntry entry, ConfigCommand.StartRollout start) {
         if (entry != null && entry.isRollingOut()) {
             throw RegistryException.precondition(isRunning(start.key()));
         }

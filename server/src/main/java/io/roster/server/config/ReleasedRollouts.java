@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates rollouts from and to the form of release 0.3: a gray version with a percent rule and the steps in its
- * name. That form is stored while an older server is a member, which then takes the steps. It has no meaning in an entry
+ * name. Data of releases up to 0.4 may have that form; a running one is migrated when all members respond. It has no meaning in an entry
  * that {@link ConfigEntry#isMigrated is migrated}.
  *
  * <p>The Raft log is applied with {@link #of}, so its results must never change. Stateless; thread: any.
@@ -36,7 +36,7 @@ public final class ReleasedRollouts {
                 : null;
     }
 
-    /** Whether an older server may take a gray version with this name for a rollout. */
+    /** Whether a gray version with this name may be taken for a rollout in the released form. */
     public static boolean isRolloutName(String gray) {
         return stepsIn(gray) != null;
     }
@@ -117,27 +117,12 @@ public final class ReleasedRollouts {
                 kind, Sentence.of(message.isEmpty() ? "its gray version was removed" : message), end.change());
     }
 
-    /** A start that older servers can apply. It drops the progress, and checks the condition only now. */
-    public static ConfigCommand start(ConfigState state, ConfigCommand.StartRollout start) {
-        ConfigEntry entry = state.find(start.key());
-        ConfigEdit.checkStart(entry, start);
-        state.rollouts().checkRoom(start.key().namespace());
-        return new ConfigCommand.Publish(
-                start.key(),
-                grayName(start.steps()),
-                rule(start.steps().all().get(0)),
-                start.content(),
-                state.stableAttributes(start.key()).with(start.attributes()).asPatch(),
-                new ConfigCommand.Condition(0L, null),
-                start.change());
-    }
-
-    /** An operator's abort that older servers can apply. */
+    /** An operator's abort of a rollout that is not migrated yet. */
     public static ConfigCommand abort(ConfigEntry entry, GrayVersion running, ConfigChange by) {
         return removal(entry, running, by, STOPPED);
     }
 
-    /** An operator's promotion that older servers can apply. */
+    /** An operator's promotion of a rollout that is not migrated yet. */
     public static ConfigCommand promote(ConfigEntry entry, GrayVersion running, byte[] content, ConfigChange by) {
         ConfigVersion version = running.version();
         return new ConfigCommand.Batch(List.of(
@@ -163,7 +148,7 @@ public final class ReleasedRollouts {
 
     /**
      * A user's command in a form that neither starts nor ends a rollout. If its gray name looks like that of one, the
-     * entry is migrated first, which is rejected while an older server is a member.
+     * entry is migrated first.
      */
     public static ConfigCommand plain(ConfigKey key, ConfigCommand command) {
         String gray = command instanceof ConfigCommand.Publish publish

@@ -93,7 +93,7 @@ public final class ChangeJournal {
 
     private boolean isOpening;
 
-    /** The changes until here may have reached the source already, from an earlier run or an older server. */
+    /** The changes until here may have reached the source already, from an earlier run. */
     private long inheritedIndex;
 
     /** Another server has applied the log until here. */
@@ -442,19 +442,15 @@ public final class ChangeJournal {
     /**
      * Takes the changes that this server has missed from the others, and drops those that one of them has settled. So any server
      * can take over a subject.
-     *
-     * @param hasOlderServer whether a server keeps no journal: its copies look like changes, and it settles none
      */
-    public synchronized void learn(List<JournalState> reports, boolean hasOlderServer) {
+    public synchronized void learn(List<JournalState> reports) {
         othersIndex = 0;
         if (!isRecording() || isOpening || awaited != null) {
             return;
         }
         List<JournalState> others =
                 reports.stream().filter(each -> each.getPlanId().equals(planId)).toList();
-        if (hasOlderServer) {
-            inheritedIndex = index;
-        }
+
         long digest = target.digest();
         for (JournalState other : others) {
             readOnlyIndex = Math.max(readOnlyIndex, other.getReadOnlyIndex());

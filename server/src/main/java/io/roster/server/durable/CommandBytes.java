@@ -12,7 +12,6 @@ import io.roster.server.storage.NewerVersionException;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
-import java.util.function.UnaryOperator;
 
 /** Writes stored commands with their version, and reads only those that this server can apply. Stateless; thread: any. */
 final class CommandBytes {
@@ -25,15 +24,6 @@ final class CommandBytes {
     /** An entry of the log, with the lowest version that can apply it. */
     static byte[] entry(StoredCommand.Builder command) {
         return command.setVersion(VersionTable.KNOWN.of(command)).build().toByteArray();
-    }
-
-    /** The same entry with a change, such as without a field that an older member does not know. */
-    static byte[] edited(byte[] command, UnaryOperator<StoredCommand.Builder> edit) {
-        try {
-            return entry(edit.apply(StoredCommand.newBuilder().mergeFrom(command)));
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new IllegalArgumentException(malformed);
-        }
     }
 
     /**

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.PrincipalQuota;
 import io.roster.server.core.command.CommandExecutor;
@@ -40,7 +38,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -73,7 +70,7 @@ public final class DurableCommands {
     }
 
     public DurableDrains drains() {
-        return new DurableDrains(store, this, registry);
+        return new DurableDrains(store, registry);
     }
 
     /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
@@ -108,7 +105,7 @@ public final class DurableCommands {
                     .thenCompose(done -> store.submit(remove, requestKey));
         } else if (command instanceof ConfigureService configure) {
             registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
-            result = submitSettings(configure, configure.expectedRevision(), requestKey);
+            result = store.submit(configure, requestKey);
         } else if (command instanceof EditMetadata edit) {
             result = edit(edit, requestKey);
         } else if (command instanceof ReplaceOverrides replace
@@ -132,20 +129,12 @@ public final class DurableCommands {
         return (CompletableFuture<Outcome<T>>) result;
     }
 
-    /** Completes when the overrides of some instances hold no drains any more, or an older member prevents that. */
+    /** Completes when the overrides of some instances hold no drains in the {@link ReleasedForm} any more. */
     private CompletableFuture<?> convert(ServiceName service, List<InstanceKey> keys) {
         if (!hasMarks(service, keys)) {
             return CompletableFuture.completedFuture(null);
         }
-        return store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null))
-                .exceptionallyCompose(failure -> isPrecondition(failure)
-                        ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.failedFuture(failure));
-    }
-
-    private static boolean isPrecondition(Throwable failure) {
-        return Futures.cause(failure) instanceof RegistryException refusal
-                && refusal.code() == RegistryException.Code.FAILED_PRECONDITION;
+        return store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null));
     }
 
     private boolean hasMarks(ServiceName service, List<InstanceKey> keys) {
@@ -153,21 +142,10 @@ public final class DurableCommands {
         return keys.stream().anyMatch(key -> !data.marks(key).isEmpty());
     }
 
-    /** The marks in a request do not count. Those that are still stored outlive a change of the metadata. */
-    private SetOverride withoutMarks(SetOverride command) {
-        InstanceOverride patch = ReleasedForm.withoutMarks(command.patch());
-        ServiceData data = store.services().about(command.service(), List.of(command.key()));
-        if (patch.metadata() != null
-                && patch.enabled() == null
-                && !data.marks(command.key()).isEmpty()) {
-            InstanceOverride own = data.ownOverride(command.key());
-            patch = new InstanceOverride(
-                    null,
-                    patch.weight(),
-                    ReleasedForm.override(own == null ? patch : own.patchedWith(patch), data.marks(command.key()))
-                            .metadata());
-        }
-        return new SetOverride(command.service(), command.key(), patch, command.condition());
+    /** The marks in a request do not count. */
+    private static SetOverride withoutMarks(SetOverride command) {
+        return new SetOverride(
+                command.service(), command.key(), ReleasedForm.withoutMarks(command.patch()), command.condition());
     }
 
     private void checkRoom(DurableCommand<?> command) {
@@ -209,7 +187,7 @@ public final class DurableCommands {
         Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
                 store.services().about(command.service(), List.of()).settings.declared());
         rules.putAll(command.rules());
-        return submitSettings(
+        return store.submit(
                 new DeclareService(
                         command.service(),
                         command.metadata(),
@@ -218,34 +196,7 @@ public final class DurableCommands {
                         command.protectionThreshold(),
                         exists ? DeclareService.Condition.ALWAYS : command.condition(),
                         command.expectedRevision()),
-                command.expectedRevision(),
                 requestKey);
-    }
-
-    /** Writes a change of settings. If a member knows no traffic policies, writes the result in the released form. */
-    private CompletableFuture<Outcome<ServiceSettings>> submitSettings(
-            DurableCommand<ServiceSettings> command, @Nullable Long expectedRevision, long requestKey) {
-        ServiceName service = command.service();
-        return store.submit(command, requestKey).exceptionallyCompose(failure -> {
-            ServiceData copy = store.services().about(service, List.of());
-            boolean isTaken = command instanceof DeclareService declare
-                    && declare.condition() == DeclareService.Condition.NEW
-                    && store.services().has(service);
-            if (!isPrecondition(failure) || isTaken || !copy.settings.policy().isEmpty()) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            var unused = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
-            ServiceSettings next = ReleasedForm.settings(copy.settings);
-            return store.submit(
-                    new ConfigureService(
-                            service,
-                            next.protectionThreshold(),
-                            next.healthChecked(),
-                            Objects.requireNonNullElse(next.declared(), Map.of()),
-                            next.selector(),
-                            expectedRevision),
-                    requestKey);
-        });
     }
 
     private CompletableFuture<?> remove(RemoveService command, long requestKey) {
@@ -321,33 +272,7 @@ public final class DurableCommands {
             throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
-        return submit(command, keys, requestKey);
-    }
-
-    /**
-     * Writes a change of overrides, which each server merges with what it has. If one of them cannot do that yet, writes the result
-     * instead: operators must be able to disable instances during an upgrade.
-     */
-    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(
-            DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
-        return store.submit(command, requestKey)
-                .exceptionallyCompose(failure -> isPrecondition(failure)
-                        ? submitResult(command, keys)
-                        : CompletableFuture.failedFuture(failure));
-    }
-
-    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> submitResult(
-            DurableCommand<T> command, List<InstanceKey> keys) {
-        ServiceName service = command.service();
-        ServiceData copy = store.services().about(service, keys);
-        T value = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
-        return store.submit(
-                        new ReplaceOverrides(
-                                service,
-                                Maps.transformValues(copy.overrides, KeptOverride::values),
-                                Sets.difference(Set.copyOf(keys), copy.overrides.keySet())),
-                        0)
-                .thenApply(outcome -> Outcome.applied(outcome.revision(), value));
+        return store.submit(command, requestKey);
     }
 
     /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
@@ -381,7 +306,7 @@ public final class DurableCommands {
      */
     public void expireOverrides(long periodMs, BooleanSupplier knowsAll) {
         for (RegistryShard shard : registry.shards()) {
-            OverrideExpiry expiry = new OverrideExpiry(registry, shard, store, this);
+            OverrideExpiry expiry = new OverrideExpiry(registry, shard, store);
             shard.loop().every(periodMs, () -> {
                 if (knowsAll.getAsBoolean()) {
                     expiry.pass(periodMs);

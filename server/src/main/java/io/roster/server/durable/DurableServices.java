@@ -207,7 +207,7 @@ final class DurableServices {
         if (command.action() == DrainCommand.Action.END
                 && instances.isEmpty()
                 && command.applyToHeld(held).equals(held)) {
-            throw noDrain(command);
+            throw RegistryException.notFound("no drain of the " + command.drain() + " is in force");
         } else if (expected != null && command.action() == DrainCommand.Action.START && expected != drainRevision) {
             throw RegistryException.aborted("another drain came first; nothing was drained");
         } else if (expected != null && command.action() == DrainCommand.Action.EXPIRE) {
@@ -220,12 +220,8 @@ final class DurableServices {
         }
     }
 
-    static RegistryException noDrain(DrainCommand command) {
-        return RegistryException.notFound("no drain of the " + command.drain() + " is in force");
-    }
-
     /** The instances whose own drains a command changes. */
-    synchronized Map<ServiceName, Set<InstanceKey>> instancesOf(DrainCommand command) {
+    private Map<ServiceName, Set<InstanceKey>> instancesOf(DrainCommand command) {
         if (command.action() != DrainCommand.Action.END) {
             return command.instances();
         }

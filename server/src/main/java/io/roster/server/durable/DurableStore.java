@@ -62,9 +62,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private static final String CONTENTS = "configs";
     private static final String JOURNAL = "move.changes";
 
-    /** The format version that has {@link HistoryLimits#keepsDeleted}. */
-    private static final int KEEPS_DELETED_SINCE = 3;
-
     private final Path directory;
     private final CommandLog.Opener opener;
     private final boolean isOnDisk;
@@ -403,10 +400,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     @Override
     public void execute(ConfigCommand command, long requestKey, Ack<@Nullable Void> ack) {
         HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
-        HistoryLimits limits = configs().mayDropDeleted(command)
-                        && (!isShared || commands.view().clusterVersion() >= KEEPS_DELETED_SINCE)
-                ? aged.keepingDeleted()
-                : aged;
+        HistoryLimits limits = configs().mayDropDeleted(command) ? aged.keepingDeleted() : aged;
+
         Budget.Reservation reserved;
         try {
             reserved = configs().reserve(command, limits);

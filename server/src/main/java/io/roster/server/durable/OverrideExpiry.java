@@ -40,18 +40,16 @@ final class OverrideExpiry {
     private final Registry registry;
     private final RegistryShard shard;
     private final DurableStore store;
-    private final DurableCommands commands;
 
     /** How long each has been without its instance, by the command that ends it. A renewed one begins anew. */
     private Map<Object, Long> unusedMs = Map.of();
 
     private int endsLeft;
 
-    OverrideExpiry(Registry registry, RegistryShard shard, DurableStore store, DurableCommands commands) {
+    OverrideExpiry(Registry registry, RegistryShard shard, DurableStore store) {
         this.registry = registry;
         this.shard = shard;
         this.store = store;
-        this.commands = commands;
     }
 
     /** Lets time pass. */
@@ -78,7 +76,7 @@ final class OverrideExpiry {
             RemoveOverride end = new RemoveOverride(service, key, override.revision());
             long limitMs = override.isLasting() ? LASTING_MS : expiryMs;
             if (isGone(service, key) && isDue.test(end, limitMs)) {
-                Futures.acknowledge(commands.submit(end, List.of(key), 0), logged("override", service, key, limitMs));
+                Futures.acknowledge(store.submit(end, 0), logged("override", service, key, limitMs));
             }
         });
         data.drains.forEach((key, drains) -> {

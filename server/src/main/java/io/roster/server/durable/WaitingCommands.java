@@ -74,8 +74,7 @@ final class WaitingCommands {
     }
 
     /**
-     * Writes a command. It is refused at once if too many wait. Its time and its request key are left out if another
-     * server does not know them.
+     * Writes a command. It is refused at once if too many wait.
      *
      * @param number identifies the command in this run
      * @return see {@link DurableStore#submit(StoredCommand.Builder)}
@@ -90,32 +89,24 @@ final class WaitingCommands {
         all.put(number, request);
         pending.incrementAndGet();
         pendingBytes.addAndGet(command.length);
-        CompletableFuture<?> unused = commands.append(command)
-                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CommandLog.NotUpdatedException
-                        ? commands.append(CommandBytes.edited(command, stored -> stored.clearAtMs()))
-                        : CompletableFuture.failedFuture(failure))
-                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof CommandLog.NotUpdatedException
-                        ? commands.append(CommandBytes.edited(
-                                command, stored -> stored.clearAtMs().clearRequestKey()))
-                        : CompletableFuture.failedFuture(failure))
-                .whenComplete((applied, failure) -> {
-                    pending.decrementAndGet();
-                    pendingBytes.addAndGet(-command.length);
-                    if (failure != null) {
-                        onFailure(number, Futures.cause(failure));
-                        return;
-                    }
-                    if (!problem.isEmpty()) {
-                        log.info("durable data can be written again");
-                        problem = "";
-                    }
-                    if (all.containsKey(number)) {
-                        // Another server has written it. This one receives it soon, unless the connection breaks.
-                        // Without an executor of its own, each of these tasks might get a new thread.
-                        CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
-                                .execute(() -> refuse(number, RegistryException.unavailable(NOT_VISIBLE)));
-                    }
-                });
+        CompletableFuture<?> unused = commands.append(command).whenComplete((applied, failure) -> {
+            pending.decrementAndGet();
+            pendingBytes.addAndGet(-command.length);
+            if (failure != null) {
+                onFailure(number, Futures.cause(failure));
+                return;
+            }
+            if (!problem.isEmpty()) {
+                log.info("durable data can be written again");
+                problem = "";
+            }
+            if (all.containsKey(number)) {
+                // Another server has written it. This one receives it soon, unless the connection breaks.
+                // Without an executor of its own, each of these tasks might get a new thread.
+                CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> refuse(number, RegistryException.unavailable(NOT_VISIBLE)));
+            }
+        });
         return request;
     }
 

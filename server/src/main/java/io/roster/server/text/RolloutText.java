@@ -9,9 +9,8 @@ public enum RolloutText implements Template {
     NONE_FITS("none of the {0} clients fits a step of {1} %: they cannot be told apart, or crash already"),
     NEEDS_LARGER_STEP("{0} (expected: clients that report their own addresses, or a larger step)"),
     RUN_BY_OLDER_SERVER(
-            "until all servers are upgraded, an older one takes the steps; it reaches {0} % of the addresses"),
-    ONLY_STOP_OR_FINISH(
-            "the rollout of {0} can only be stopped or finished (expected: all servers are upgraded and running)"),
+            "it began in an older release, and goes on when all servers respond; it reaches {0} % of the addresses"),
+    ONLY_STOP_OR_FINISH("the rollout of {0} can only be stopped or finished (expected: all servers are running)"),
     AT_STEP("at {0} %, {1}"),
     ROLLED_BACK("rolled back at {0} %: clients failed"),
     TOO_MANY_FAILED("{0} of {1} chosen clients of {2} failed: {3}"),

@@ -68,7 +68,7 @@ class ChangeJournalTest {
         }
 
         void learnFrom(Run other) {
-            journal.learn(List.of(other.journal.report()), false);
+            journal.learn(List.of(other.journal.report()));
         }
     }
 

@@ -263,17 +263,17 @@ class DurableRolloutsTest {
     }
 
     @Test
-    void olderServersCanReadEverythingOfARolloutInTheReleasedForm() throws IOException {
+    void aRolloutInTheReleasedFormEndsWithItsOutcome() throws IOException {
         GrayVersion first = startReleased();
-        applyBesideAnOlderServer(ReleasedRollouts.abort(entry(DB), first, change("")));
+        applyInTheReleasedForm(ReleasedRollouts.abort(entry(DB), first, change("")));
         assertThat(outcome()).isEqualTo(Outcome.Kind.ABORTED);
 
         startReleased();
-        applyBesideAnOlderServer(remove(STEPS.gray(), "finished, says a writer"));
+        applyInTheReleasedForm(remove(STEPS.gray(), "finished, says a writer"));
         assertThat(outcome()).isEqualTo(Outcome.Kind.ABORTED);
 
         GrayVersion third = startReleased();
-        applyBesideAnOlderServer(ReleasedRollouts.promote(entry(DB), third, "canary".getBytes(UTF_8), change("")));
+        applyInTheReleasedForm(ReleasedRollouts.promote(entry(DB), third, "canary".getBytes(UTF_8), change("")));
         assertThat(outcome()).isEqualTo(Outcome.Kind.PROMOTED);
         assertThat(read(DB, OTHER)).isEqualTo("OWN canary");
         assertThat(format(start(DB))).isEqualTo(3);
@@ -346,7 +346,7 @@ class DurableRolloutsTest {
         state.apply(ConfigMapper.command(ConfigMapper.stored(command, LIMITS)), LIMITS);
     }
 
-    private void applyBesideAnOlderServer(ConfigCommand command) {
+    private void applyInTheReleasedForm(ConfigCommand command) {
         assertThat(format(command)).isEqualTo(1);
         apply(command);
         assertThat(state.records()).toIterable().allMatch(each -> VersionTable.KNOWN.of(each) <= 2);
@@ -357,7 +357,17 @@ class DurableRolloutsTest {
     }
 
     private GrayVersion startReleased() {
-        applyBesideAnOlderServer(ReleasedRollouts.start(state.configs(), start(DB)));
+        applyInTheReleasedForm(new ConfigCommand.Publish(
+                DB,
+                STEPS.gray(),
+                new GrayRule(
+                        GrayRule.Kind.PERCENT,
+                        Integer.toString(STEPS.all().get(0).percent()),
+                        -1),
+                "canary".getBytes(UTF_8),
+                state.configs().stableAttributes(DB).asPatch(),
+                ConfigCommand.Condition.NONE,
+                change("")));
         return requireNonNull(ReleasedRollouts.running(entry(DB)));
     }
 

@@ -11,6 +11,7 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
@@ -23,6 +24,7 @@ import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.OverrideView;
@@ -34,6 +36,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccountCommand;
+import io.roster.server.security.Revocation;
 import io.roster.server.security.UserRole;
 import io.roster.server.storage.VersionTable;
 import java.io.IOException;
@@ -45,6 +48,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -220,21 +224,6 @@ class DurableStoreTest {
     }
 
     @Test
-    void overridesAreSetAndEndBesideAServerOfVersion1() throws Exception {
-        log.version = 1;
-        commands.expireOverrides(60_000, () -> true);
-        commands.write(override(new InstanceOverride(false, null, null)), Ack.ignored());
-        log.applyNext();
-        commands.write(override(new InstanceOverride(null, 7.0, null)), Ack.ignored());
-        log.applyNext();
-        assertThat(overrides()).containsExactly(new InstanceOverride(false, 7.0, null));
-
-        node.advance(60_000);
-        log.applyNext();
-        assertThat(overrides()).isEmpty();
-    }
-
-    @Test
     void aLastingOverrideWaitsForThirtyDaysAlsoAfterAChange() throws Exception {
         InstanceOverride disabled = new InstanceOverride(false, null, null);
         commands.write(
@@ -244,7 +233,7 @@ class DurableStoreTest {
         log.applyNext();
         log.applyNext();
         OverrideExpiry expiry =
-                new OverrideExpiry(node.registry(), node.registry().shardOf(SERVICE), store, commands);
+                new OverrideExpiry(node.registry(), node.registry().shardOf(SERVICE), store);
         for (long ms : List.of(TimeUnit.DAYS.toMillis(30) - 1, 1L)) {
             // An end would be in the log before this change.
             commands.write(new ConfigureService(SERVICE, 0.5, null), Ack.ignored());
@@ -317,25 +306,19 @@ class DurableStoreTest {
     }
 
     @Test
-    void besideAnOlderServerDrainsAndRulesKeepTheReleasedFormUntilTheirNextChange() throws Exception {
-        log.version = 2;
-        assertThatThrownBy(commands.drains().execute(drain("a", true, null))::join)
-                .hasMessageContaining("update the other server");
-        var unused = commands.drains().execute(drain("a", false, 0L));
-        log.applyNext();
-        commands.write(override(new InstanceOverride(null, null, Map.of("note", "x"))), Ack.ignored());
-        log.applyNext();
-        commands.write(
-                new ConfigureService(
-                        SERVICE, null, null, Map.of(), Map.of(), Map.of(TrafficPolicy.Rule.SAME_ZONE, "2"), null),
-                Ack.ignored());
-        log.applyNext();
+    void drainsAndRulesInTheReleasedFormAreKeptUntilTheirNextChange() throws Exception {
+        InstanceOverride marked = ReleasedForm.override(
+                new InstanceOverride(null, null, Map.of("note", "x")),
+                List.of(drain("a", false, null).drain()));
+        log.apply(CommandBytes.entry(CommandMapper.stored(
+                new DurableCommand.ReplaceOverrides(SERVICE, Map.of(InstanceText.key(ADDRESS), marked), Set.of()))));
+        log.apply(CommandBytes.entry(CommandMapper.stored(new ConfigureService(
+                SERVICE, null, null, Map.of(TrafficPolicy.Rule.SAME_ZONE.key(), "2"), Map.of(), null))));
         node.settle();
         assertThat(store.state().records()).toIterable().allMatch(each -> VersionTable.KNOWN.of(each) <= 2);
         assertThat(drains()).containsExactly("zone a");
         assertThat(node.registry().settings(SERVICE).declared()).isNull();
 
-        log.version = 3;
         commands.write(
                 new DeclareService(SERVICE, Map.of(), Map.of(), 0.3, DeclareService.Condition.EXISTING, null),
                 Ack.ignored());
@@ -351,6 +334,18 @@ class DurableStoreTest {
         DurableState restored = new DurableState(DurableStore.contentsIn(folder));
         store.state().records().forEachRemaining(restored::restore);
         assertThat(restored.digest()).isEqualTo(store.state().digest());
+    }
+
+    @Test
+    void aCommandThatAMemberCannotApplyIsNotWrittenInAnotherForm() throws Exception {
+        log.version = 3;
+        CompletableFuture<Outcome<@Nullable Void>> revoked = new CompletableFuture<>();
+
+        store.execute(new AccountCommand.RevokeLogins(new Revocation("ann", 1, 1)), revoked::complete);
+
+        assertThat(revoked.get().isRefusedWith(RegistryException.Code.FAILED_PRECONDITION))
+                .isTrue();
+        assertThat(log.attempts).hasValue(1);
     }
 
     private static DrainCommand drain(String zone, boolean isHeld, @Nullable Long revision) {
@@ -381,6 +376,7 @@ class DurableStoreTest {
 
         private final BlockingQueue<byte[]> written = new LinkedBlockingQueue<>();
         private final CompletableFuture<Applier> applier = new CompletableFuture<>();
+        private final AtomicInteger attempts = new AtomicInteger();
         private long index;
 
         /** The newest version that all servers can apply. */
@@ -406,6 +402,7 @@ class DurableStoreTest {
 
         @Override
         public CompletableFuture<Void> append(byte[] command) {
+            attempts.incrementAndGet();
             if (CommandBytes.version(command) > version) {
                 return CompletableFuture.failedFuture(new NotUpdatedException("update the other server"));
             }

@@ -184,8 +184,7 @@ public final class AuditCalls {
         Set<AuditEvent> events = new TreeSet<>(NEWEST_FIRST);
         List<CharSequence> problems = new ArrayList<>();
         if (!answers.problem().isEmpty()) {
-            problems.add(Sentence.concat(
-                    answers.problemSentence(), answers.failed().isEmpty() ? "" : " (busy, or an older version)"));
+            problems.add(answers.problemSentence());
         }
         answers.byServer().forEach((member, answer) -> {
             events.addAll(answer.getEventsList());

@@ -29,7 +29,7 @@ public final class Sentences {
         return sentences.stream().map(Sentence::text).toList();
     }
 
-    /** The sentence in a response of another member. An older member sends only the English text. */
+    /** The sentence in a response of another member. */
     public static Sentence decode(String english, CodedText coded) {
         return new Sentence(
                 coded.getCode(),

@@ -59,7 +59,7 @@ final class FailedCalls {
     private static final long RECENT_MS = 3_600_000;
 
     private static final Comparator<WhyResponse> BY_KNOWLEDGE_OF_CALLER =
-            Comparator.comparing(FailedCalls::wasSubscribed).thenComparing(story -> story.getDeliveriesCount() > 0);
+            Comparator.comparing(WhyResponse::getSubscribed).thenComparing(story -> story.getDeliveriesCount() > 0);
 
     private final AdminContext context;
     private final HealthOperations health;
@@ -123,16 +123,6 @@ final class FailedCalls {
                 Instant.ofEpochMilli(Math.max(horizon.startMs(), horizon.forgottenMs()))));
     }
 
-    /** A server of an older release says neither what it knows nor what it does not. */
-    private static boolean isOfOlderServer(WhyResponse story) {
-        return story.getPresence() == Presence.PRESENCE_UNSPECIFIED
-                && story.getUnknown() == Unknown.UNKNOWN_UNSPECIFIED;
-    }
-
-    private static boolean wasSubscribed(WhyResponse story) {
-        return story.getSubscribed() || (isOfOlderServer(story) && story.getDeliveriesCount() > 0);
-    }
-
     /** Whether records are missing, and not only the caller in them. */
     private static boolean hasGap(WhyResponse story) {
         return story.getVerdict() == Verdict.VERDICT_UNSPECIFIED && story.getUnknown() != Unknown.UNKNOWN_CONSUMER;
@@ -140,11 +130,8 @@ final class FailedCalls {
 
     private static WhyResponse merged(Answers<WhyResponse> answers) {
         Collection<WhyResponse> all = answers.byServer().values();
-        WhyResponse ofCaller = Collections.max(
-                all,
-                BY_KNOWLEDGE_OF_CALLER
-                        .thenComparing(each -> wasSubscribed(each) || !isOfOlderServer(each))
-                        .thenComparing(CallStory.BY_VERDICT));
+        WhyResponse ofCaller = Collections.max(all, BY_KNOWLEDGE_OF_CALLER.thenComparing(CallStory.BY_VERDICT));
+
         WhyResponse.Builder story =
                 ofCaller.toBuilder().clearFault().clearCodedFault().setProblem(answers.problem());
         if (!ofCaller.getFirstHand() || ofCaller.getChangesCount() == 0) {
@@ -155,9 +142,11 @@ final class FailedCalls {
                             .addAllChanges(each.getChangesList())
                             .setFirstHand(true));
         }
-        if (!wasSubscribed(ofCaller) && !answers.problem().isEmpty()) {
+        if (!ofCaller.getSubscribed() && !answers.problem().isEmpty()) {
             CallStory.unknown(story.clearPresence(), Unknown.UNKNOWN_SERVER);
-        } else if (!wasSubscribed(ofCaller) && !hasGap(ofCaller) && all.stream().anyMatch(FailedCalls::hasGap)) {
+        } else if (!ofCaller.getSubscribed()
+                && !hasGap(ofCaller)
+                && all.stream().anyMatch(FailedCalls::hasGap)) {
             CallStory.unknown(story.clearPresence(), Unknown.UNKNOWN_HISTORY);
         } else if (ofCaller.getPresence() == Presence.PRESENCE_OFFERED) {
             Stream.concat(Stream.of(ofCaller), all.stream())

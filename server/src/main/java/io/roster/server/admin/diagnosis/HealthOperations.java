@@ -50,7 +50,7 @@ public final class HealthOperations {
     /** The question to the server that has the client of an instance. */
     private static final String ADDRESS_PROBLEM = "AddressProblem";
 
-    /** The same question, answered with a {@link CodedText}. Older servers do not know it. */
+    /** The same question, answered with a {@link CodedText}, which lacks the English text. */
     private static final String CODED_ADDRESS_PROBLEM = "CodedAddressProblem";
 
     private final AdminContext context;

@@ -150,7 +150,7 @@ final class RolloutChecks implements AutoCloseable {
                 context.registry().clock().rising().nowMs());
         remember(key, verdict, verdict.reason(), seen);
         if (ReleasedRollouts.running(entry) != null) {
-            // The verdict has chosen the clients that have the content. An older member makes the command fail.
+            // The verdict has chosen the clients that have the content.
             if (seen.silent().isEmpty()) {
                 configs.execute(new ConfigCommand.MigrateRollout(key, rollout.revision(), verdict.progress()))
                         .join();

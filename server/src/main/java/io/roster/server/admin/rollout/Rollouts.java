@@ -66,20 +66,8 @@ public final class Rollouts implements AutoCloseable {
                 steps, excluded, seen, context.registry().clock().rising().nowMs());
         var start = new ConfigCommand.StartRollout(
                 key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
-        try {
-            Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, requestKey, ack))
-                    .join();
-        } catch (CompletionException failure) {
-            ConfigEntry entry = configs.all().find(key);
-            if (!has(failure, RegistryException.Code.FAILED_PRECONDITION)
-                    || !excluded.isEmpty()
-                    || (entry != null && entry.isMigrated())) {
-                throw failure;
-            }
-            // An older member cannot apply the command. Any other cause also rejects the released form.
-            configs.execute(ReleasedRollouts.start(configs.all(), start)).join();
-            context.access().auditOperation(caller, START, key.toString(), "OK");
-        }
+        Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, requestKey, ack))
+                .join();
         checks.onStarted(key, status(key).rollout(), seen);
         return status(key);
     }

@@ -42,9 +42,6 @@ public final class SecretCalls implements Feature {
     private static final String SEAL = "Secrets.Seal";
     private static final String RESEAL_VALUE = "Secrets.ResealValue";
 
-    /** The version of stored data of the first release that decrypts. */
-    private static final int FIRST_VERSION = 3;
-
     /** A frozen member must not make a publish exceed the 3 s that Nacos clients wait. */
     private static final long PUBLISH_TIMEOUT_MS = 1_000;
 
@@ -77,19 +74,12 @@ public final class SecretCalls implements Feature {
         return List.of(new ProtectedService(methods.service().build(), Permission.READ_ANY));
     }
 
-    /** Fails if another member responds that it is older or lacks one of these keys. A silent member passes. */
+    /** Fails if another member responds that it lacks one of these keys. A silent member passes. */
     public CompletableFuture<?> checkMembers(Set<String> keyIds) {
         return keysOfMembers
                 .askOthersWithin(GetSecretsStatusRequest.getDefaultInstance(), PUBLISH_TIMEOUT_MS)
-                .thenAcceptBoth(context.members().others().versions(PUBLISH_TIMEOUT_MS), (keys, versions) -> {
-                    versions.byServer().forEach((member, version) -> {
-                        if (version < FIRST_VERSION) {
-                            throw RegistryException.precondition("member " + member
-                                    + " is too old for sealed values (expected: all members are upgraded)");
-                        }
-                    });
-                    keys.byServer().forEach((member, status) -> checkHas(member, status.getMembers(0), keyIds));
-                });
+                .thenAccept(keys ->
+                        keys.byServer().forEach((member, status) -> checkHas(member, status.getMembers(0), keyIds)));
     }
 
     private CompletableFuture<SealResponse> seal(SealRequest request, Caller caller) {
@@ -171,8 +161,8 @@ public final class SecretCalls implements Feature {
         String id = keys.firstId();
         Answers<MemberKeys> members = members();
         if (!members.problem().isEmpty()) {
-            throw RegistryException.precondition(members.problem()
-                    + " (expected: all members are running and upgraded, and have the key " + id + ')');
+            throw RegistryException.precondition(
+                    members.problem() + " (expected: all members are running and have the key " + id + ')');
         }
         members.values().forEach(member -> checkHas(member.getMember(), member, Set.of(id)));
         return keys;

@@ -100,7 +100,7 @@ public final class ClusterKey {
             requireIfShared();
         } else if (before == null || before) {
             log.warn(
-                    "member {} has another token.key, none, or an older version: the cluster port accepts every caller"
+                    "member {} has another token.key or none: the cluster port accepts every caller"
                             + " (expected: the same token-key on all servers, or cluster-ca)",
                     member);
         }

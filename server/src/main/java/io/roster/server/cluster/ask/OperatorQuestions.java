@@ -8,10 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.roster.proto.cluster.v1.Answer;
 import io.roster.proto.cluster.v1.ClusterGrpc;
-import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.HeldRemovalsRequest;
-import io.roster.proto.cluster.v1.LogCall;
-import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.proto.cluster.v1.OperatorCall;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.proto.cluster.v1.Subscriber;
@@ -64,16 +61,6 @@ public final class OperatorQuestions implements OtherServers {
         return calls.askAll(membership.view(), ClusterGrpc.getAskMethod(), question, timeoutMs)
                 .thenApply(answers ->
                         answers.map((member, answer) -> answer.getResponse().toByteArray()));
-    }
-
-    @Override
-    public CompletableFuture<Answers<Integer>> versions(long timeoutMs) {
-        LogCall question = LogCall.newBuilder()
-                .setStatus(LogStatusRequest.getDefaultInstance())
-                .build();
-        return calls.askAll(membership.view(), DurableLogGrpc.getCallMethod(), question, timeoutMs)
-                .thenApply(answers ->
-                        answers.map((member, answer) -> answer.getStatus().getVersion()));
     }
 
     @Override

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
-import io.grpc.Status;
 import io.roster.proto.cluster.v1.CheckResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ProbeAnswer;
@@ -66,7 +65,7 @@ public final class SharedChecks implements CheckPeers {
     }
 
     @Override
-    public void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {
+    public void share(ServiceName service, InstanceKey instance, boolean isFailing) {
         Question result = Question.newBuilder()
                 .setCheckResult(CheckResult.newBuilder()
                         .setService(StoredMapper.name(service))
@@ -74,11 +73,7 @@ public final class SharedChecks implements CheckPeers {
                         .setFailing(isFailing))
                 .build();
         for (GrpcTransport member : calls.all().values()) {
-            var unused = member.ask(result, SHARE_MS).whenComplete((done, failure) -> {
-                if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                    ifNotUnderstood.run();
-                }
-            });
+            var unused = member.ask(result, SHARE_MS);
         }
     }
 

@@ -43,7 +43,7 @@ final class SettingsComparison {
         logged = names;
     }
 
-    /** An older member reports only the users file that it started with. */
+    /** A beacon has the users file that is in force now. */
     private boolean isEqual(Map.Entry<String, String> setting, FeedStart start, Beacon beacon) {
         if (setting.getKey().equals(USERS) && !beacon.getUsersDigest().isEmpty()) {
             return beacon.getUsersDigest().equals(context.usersDigest().get());

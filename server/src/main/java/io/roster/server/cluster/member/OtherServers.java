@@ -31,11 +31,6 @@ public interface OtherServers {
         return call(method, request);
     }
 
-    /** The newest version of stored data that each server knows. Released servers respond too. */
-    default CompletableFuture<Answers<Integer>> versions(long timeoutMs) {
-        return CompletableFuture.completedFuture(Answers.none());
-    }
-
     /** Answers each {@link #call} of the others from now on. */
     default void answer(String method, Function<byte[], CompletableFuture<byte[]>> own) {}
 

@@ -198,8 +198,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Replaces the overrides and drains of instances by overrides in the {@link ReleasedForm}. Servers of all versions
-     * can apply it.
+     * Replaces the overrides and drains of instances by overrides in the {@link ReleasedForm}.
      *
      * @param overrides the new overrides
      * @param removed the instances whose overrides end; those without one are ignored
@@ -370,7 +369,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         }
     }
 
-    /** A command without rules leaves the stored form as it is, because older servers apply it, too. */
+    /** A command without rules leaves the stored form as it is, as in the logs of all releases. */
     private static ServiceSettings withRules(ServiceSettings stored, Map<TrafficPolicy.Rule, String> rules) {
         ServiceSettings settings = rules.isEmpty() ? stored : ReleasedForm.typed(stored);
         return settings.withPolicy(settings.policy().with(rules));

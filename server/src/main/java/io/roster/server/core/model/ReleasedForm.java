@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates drains and traffic rules from and to the form of the released versions: a drain is an override with a mark
- * in its metadata, and a rule is metadata of the service. The APIs and a source registry still show this form. It is
- * stored while an older server is a member, and until the next change afterwards.
+ * in its metadata, and a rule is metadata of the service. The APIs and a source registry still show this form. Data
+ * of releases up to 0.4 may have it until its next change.
  *
  * <p>The Raft log is applied with these methods, so their results must never change. Stateless; thread: any.
  */

@@ -33,10 +33,6 @@ public interface CheckPeers {
      */
     void confirm(InstanceKey instance, HealthCheck check, Consumer<ProbeResult> done);
 
-    /**
-     * Sends the result of the check of a persistent instance to the other servers.
-     *
-     * @param ifNotUnderstood called for each server that is too old for this: it learns of health only from the durable log
-     */
-    default void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {}
+    /** Sends the result of the check of a persistent instance to the other servers. */
+    default void share(ServiceName service, InstanceKey instance, boolean isFailing) {}
 }

@@ -112,7 +112,7 @@ final class HealthUpdater {
      */
     private void set(ProbeTarget target, Registration claim, boolean isHealthy, Ack<@Nullable Void> ack) {
         if (claim.instance().isPersistent()) {
-            share(target, claim, !isHealthy);
+            share(target, !isHealthy);
         }
         if (claim.instance().isPersistent() && isHealthy && !claim.instance().isHealthy()) {
             context.executor().execute(new SetHealth(target.service, target.key, true), ack);
@@ -121,13 +121,9 @@ final class HealthUpdater {
         }
     }
 
-    private void share(ProbeTarget target, Registration claim, boolean isFailing) {
+    private void share(ProbeTarget target, boolean isFailing) {
         target.sharedMs = loop.nowMs();
-        context.peers().share(target.service, target.key, isFailing, () -> {
-            if (isFailing && claim.instance().isHealthy()) {
-                context.executor().execute(new SetHealth(target.service, target.key, false), Ack.ignored());
-            }
-        });
+        context.peers().share(target.service, target.key, isFailing);
     }
 
     /**
@@ -140,7 +136,7 @@ final class HealthUpdater {
         }
         HealthCheck check = target.check();
         if (context.peers().responsible(target.service, target.key).isEmpty()) {
-            share(target, claim, true);
+            share(target, true);
         } else if (loop.nowMs() - target.sharedMs > (check.fall().of() + SPARE_INTERVALS) * check.intervalMs()) {
             shard.setCheckResult(claim, false, Ack.ignored());
         }

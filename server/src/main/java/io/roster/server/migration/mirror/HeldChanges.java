@@ -76,7 +76,7 @@ public final class HeldChanges {
         Collection<ListHeldChangesResponse> parts = answers.values();
         // The others take over the share of a disconnected member.
         Sentence silent = answers.failed().isEmpty() ? Sentence.EMPTY : answers.problemSentence();
-        // Two members may report one change, and an older one without codes.
+        // Two members may report one change.
         Set<String> ids = new HashSet<>();
         return response(
                 parts.stream()

@@ -7,8 +7,9 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 
 /**
- * The form of a plan on disk and between members. Release 0.3 would ignore {@code read_only} and write to the source. So a
- * read-only plan is wrapped in a failed check, which that version passes on but cannot start. Stateless.
+ * The form of a plan on disk, and in the messages of release 0.4. After a downgrade, release 0.3 would ignore {@code
+ * read_only} and write to the source. So a read-only plan is wrapped in a failed check, which that version cannot start.
+ * Stateless.
  */
 final class PlanEnvelope {
 
@@ -33,7 +34,7 @@ final class PlanEnvelope {
         return envelope.build();
     }
 
-    /** An older member may have raised the version of the envelope. */
+    /** Release 0.3 may have raised the version of the envelope. */
     static MovePlan unwrap(MovePlan plan) {
         return plan.hasWrapped()
                 ? plan.getWrapped().toBuilder().setVersion(plan.getVersion()).build()

@@ -243,7 +243,7 @@ final class SharedPlan {
         MovePlan asked = plan;
         question.setVersion(asked.getVersion());
         if (sharedVersion != asked.getVersion()) {
-            question.setPlan(PlanEnvelope.wrap(asked));
+            question.setPlan(asked);
         }
         List<MemberView> all = members.all();
         String self = all.isEmpty() ? "" : all.get(0).name();
@@ -269,10 +269,10 @@ final class SharedPlan {
             isConfirmed = true;
         }
         if (!all.isEmpty()) {
-            List<MoveAnswer> others = answers.values().stream().skip(1).toList();
-            journal.learn(
-                    others.stream().map(MoveAnswer::getJournal).toList(),
-                    !others.stream().allMatch(MoveAnswer::hasJournal));
+            journal.learn(answers.values().stream()
+                    .skip(1)
+                    .map(MoveAnswer::getJournal)
+                    .toList());
             Set<String> reaching =
                     Maps.filterValues(answers, MoveAnswer::getReachesSource).keySet();
             Set<String> working = Maps.filterEntries(
@@ -302,7 +302,7 @@ final class SharedPlan {
             MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());
             answer.setJournal(journal.report());
             return (known.getVersion() != question.getVersion() && known.getVersion() != 0
-                            ? answer.setPlan(PlanEnvelope.wrap(known))
+                            ? answer.setPlan(known)
                             : answer)
                     .build()
                     .toByteArray();

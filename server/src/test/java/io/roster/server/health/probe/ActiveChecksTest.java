@@ -235,14 +235,10 @@ class ActiveChecksTest {
         private final Map<String, String> responsible = new HashMap<>();
         private final List<Boolean> failures = new ArrayList<>();
         private Outcome outcome = Outcome.PASSED;
-        private boolean isOld;
 
         @Override
-        public void share(ServiceName service, InstanceKey instance, boolean isFailing, Runnable ifNotUnderstood) {
+        public void share(ServiceName service, InstanceKey instance, boolean isFailing) {
             failures.add(isFailing);
-            if (isOld) {
-                ifNotUnderstood.run();
-            }
         }
 
         @Override
@@ -287,22 +283,6 @@ class ActiveChecksTest {
         assertThat(node.list("db")).containsExactly(A);
         assertThat(other.failures).endsWith(true, false);
         assertThat(persistent.storedHealth()).isEmpty();
-    }
-
-    @Test
-    void anOlderServerLearnsOfHealthFromTheDurableLog() {
-        OtherServer other = new OtherServer();
-        other.outcome = Outcome.REFUSED;
-        other.isOld = true;
-        prober.start(persistent, other);
-        persistent.register("db", A);
-        prober.answers(A, Outcome.REFUSED);
-        node.advance(20_000);
-        assertThat(node.list("db")).containsExactly(A + " unhealthy");
-        prober.answers(A, Outcome.PASSED);
-        node.advance(20_000);
-        assertThat(node.list("db")).containsExactly(A);
-        assertThat(persistent.storedHealth()).containsExactly(false, true);
     }
 
     @Test
