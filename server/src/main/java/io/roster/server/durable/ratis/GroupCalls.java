@@ -98,10 +98,10 @@ final class GroupCalls implements LogPeers.Handler {
                                 .addAllSilent(
                                         call.getStatus().getWithSilent() ? health.silent(any -> true) : List.of()))
                         .build());
-            case JOIN -> {
-                reconfiguration.add(call.getJoin());
-                yield CompletableFuture.completedFuture(LogAnswer.getDefaultInstance());
-            }
+            case JOIN ->
+                // On this thread, gRPC would cancel the leader's own calls to the voters when this call ends.
+                CompletableFuture.runAsync(() -> reconfiguration.add(call.getJoin()), threads)
+                        .thenApply(asked -> LogAnswer.getDefaultInstance());
             case WRITE ->
                 writes.writeFor(call.getWrite())
                         .thenApply(result ->
