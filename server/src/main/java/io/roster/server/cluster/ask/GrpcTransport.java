@@ -200,10 +200,10 @@ public final class GrpcTransport implements MemberTransport {
     <Q, A> CompletableFuture<List<A>> call(MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
         if (question instanceof LogCall log && log.hasStatus()) {
             return callWithProof(method, question, timeoutMs).whenComplete((parts, failure) -> {
-                if (failure == null) {
-                    onStatus(((LogAnswer) parts.get(0)).getStatus());
-                } else {
+                if (failure != null) {
                     releases.onFailure(member.name(), failure);
+                } else if (parts.get(0) instanceof LogAnswer answer && answer.hasStatus()) {
+                    onStatus(answer.getStatus());
                 }
             });
         }

@@ -37,8 +37,8 @@ class MovedMemberTest {
                 .build()
                 .start();
         try (NettyEventLoops loops = new NettyEventLoops(1, 100)) {
-            GrpcTransport transport =
-                    new GrpcTransport(new Member("localhost", moved.getPort()), loops, null, List.of());
+            GrpcTransport transport = new GrpcTransport(
+                    new Member("localhost", moved.getPort()), loops, null, new ReleaseCheck(), List.of());
             var former = new CallerAddresses.Run(1_800_000_000_000L, "127.0.0.2");
 
             transport.onCall(former);
