@@ -100,7 +100,8 @@ final class GroupCalls implements LogPeers.Handler {
                         .build());
             case JOIN ->
                 // On this thread, gRPC would cancel the leader's own calls to the voters when this call ends.
-                CompletableFuture.runAsync(() -> reconfiguration.add(call.getJoin()), threads)
+                CompletableFuture.completedFuture(call.getJoin())
+                        .thenAcceptAsync(reconfiguration::add, threads)
                         .thenApply(asked -> LogAnswer.getDefaultInstance());
             case WRITE ->
                 writes.writeFor(call.getWrite())

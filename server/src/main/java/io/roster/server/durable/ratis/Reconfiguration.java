@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -89,7 +90,7 @@ final class Reconfiguration {
         if (!staying.equals(present)
                 || !withAnotherVoter(present, present.listeners()).equals(present)) {
             change(present, connected -> {
-                Copies next = voters(staying, connected).hasQuorum() ? staying : present;
+                Copies next = isSafe(present, staying, connected) ? staying : present;
                 if (next.voters().stream().noneMatch(this::isSelf)) {
                     return handOver(next, connected);
                 }
@@ -97,7 +98,8 @@ final class Reconfiguration {
                 List<RaftPeer> candidates = next.listeners().stream()
                         .filter(peer -> connected.contains(peer.getAddress()) && current.contains(peer.getId()))
                         .toList();
-                return propose(present, withAnotherVoter(next, candidates), connected);
+                Copies promoted = withAnotherVoter(next, candidates);
+                return propose(present, isSafe(present, promoted, connected) ? promoted : next, connected);
             });
         }
     }
@@ -116,13 +118,15 @@ final class Reconfiguration {
         if (isThere || mustWait(member)) {
             return;
         }
-        Copies next = present.only(peer -> !peer.getId().equals(added.getId())
-                        && !peer.getAddress().equals(member))
-                .with(added, !group.isNew() || isPreferred(member), peers.size());
-        change(present, connected -> {
-            connected.add(member);
-            return propose(present, next, connected);
-        });
+        Copies others = present.only(peer ->
+                !peer.getId().equals(added.getId()) && !peer.getAddress().equals(member));
+        Copies asVoter = others.with(added, !group.isNew() || isPreferred(member), peers.size());
+        change(
+                present,
+                connected -> propose(
+                        present,
+                        isSafe(present, asVoter, connected) ? asVoter : others.with(added, false, peers.size()),
+                        connected));
     }
 
     /** Asks the voters whether they follow the leader. Any member may ask. Never fails. */
@@ -146,6 +150,23 @@ final class Reconfiguration {
 
     private Voters voters(Copies copies, Set<String> connected) {
         return Voters.of(copies.voters().stream().map(this::name).toList(), connected::contains);
+    }
+
+    /**
+     * Whether the connected voters are a quorum afterwards. A new voter does not count: Ratis lets it vote only when it
+     * has received the change, so no leader could be elected if the present one failed before that. A single voter may
+     * add a second one, since Ratis lets it elect itself during that change.
+     */
+    private boolean isSafe(Copies present, Copies next, Set<String> connected) {
+        if (present.voters().size() == 1 && next.voters().containsAll(present.voters())) {
+            return true;
+        }
+        Set<String> voting = next.voters().stream()
+                .filter(present.voters()::contains)
+                .map(this::name)
+                .filter(connected::contains)
+                .collect(Collectors.toSet());
+        return voters(next, voting).hasQuorum();
     }
 
     /** Finds out which servers are connected, and then runs a change, unless another one runs. */
@@ -207,7 +228,7 @@ final class Reconfiguration {
     }
 
     private CompletableFuture<?> propose(Copies present, Copies next, Set<String> connected) {
-        if (next.equals(present) || !voters(next, connected).hasQuorum()) {
+        if (next.equals(present) || !isSafe(present, next, connected)) {
             return NO_CHANGE;
         }
         List<RaftPeer> voters = next.voters().stream()
