@@ -238,3 +238,8 @@ export const incomplete = (data) => data?.problem && {
   message: data.silentMembers ? t('no answer from {0}', data.silentMembers.join(', ')) : data.problem,
   coded: data.codedProblem,
 };
+
+/** The warning of a response that has not waited for some servers. @param {{ lostMembers?: string[] } | undefined} data */
+export const lostWarning = (data) => data?.lostMembers
+  && t('Left out: the subscribers of lost servers ({0}). If these servers still run, their subscribers may have an older list.',
+    data.lostMembers.join(', '));

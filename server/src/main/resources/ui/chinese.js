@@ -253,6 +253,8 @@ export const chinese = {
   'Last polled {0} ago. Consumers that only poll or use DNS are not listed.':
     '最近一次轮询在 {0}前。仅轮询或使用 DNS 的消费者不会列出。',
   'Leader': '领导者',
+  'Left out: the subscribers of lost servers ({0}). If these servers still run, their subscribers may have an older list.':
+    '未包含已失联服务器（{0}）上的订阅者。如果这些服务器仍在运行，其订阅者可能仍持有旧列表。',
   'Left out: {0}': '已忽略：{0}',
   'Library': '客户端库',
   'Light': '浅色',

@@ -3,7 +3,7 @@
 
 // The consumers of a service, and whether they have its current list.
 import { html } from './preact.js';
-import { incomplete, useCall } from './api.js';
+import { incomplete, lostWarning, useCall } from './api.js';
 import { clientLink } from './instance-explanation.js';
 import { Badge, callerNames, Failure, Table } from './parts.js';
 import { count, duration, number, t } from './text.js';
@@ -65,6 +65,7 @@ export function Consumers({ service }) {
     .map((each, index) => ({ ...each, key: `${each.clientId} ${index}` }));
   const current = count(number(data?.subscribers) - number(data?.behind));
   return html`<section class="card"><${Failure} error=${failure} />
+    ${lostWarning(data) && html`<p class="bad">${lostWarning(data)}</p>`}
     ${data?.subscribers && html`<p class=${data.behind ? 'bad' : 'soft'}>
       ${t('{0} of {1} subscribers have the current list.', current, count(data.subscribers))}</p>`}
     ${data && html`<${Table} caption=${t('Consumers')} rows=${rows} empty=${failure ? '' : t('No subscribers.')}

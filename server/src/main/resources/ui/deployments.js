@@ -3,7 +3,7 @@
 
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
-import { call, incomplete, useCall } from './api.js';
+import { call, incomplete, lostWarning, useCall } from './api.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
 import { Success } from './success.js';
@@ -37,6 +37,7 @@ export function Effect({ effect }) {
     [t('Problem'), (row) => note(row) && html`<span class="bad">${note(row)}</span>`],
   ]} />${effect.total > rows.length && html`<p class="soft">${t('and {0} more', count(effect.total - rows.length))}</p>`}
   ${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
+  ${lostWarning(effect) && html`<p class="bad">${lostWarning(effect)}</p>`}
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
 }
 

@@ -3,7 +3,7 @@
 
 // What an operator can do with selected instances.
 import { html } from './preact.js';
-import { call } from './api.js';
+import { call, lostWarning } from './api.js';
 import { change, enable, overrideText, removeOverride } from './claims.js';
 import { t } from './text.js';
 
@@ -30,6 +30,7 @@ async function drain(service, row, minHealthy) {
   const notes = [
     !propagation.complete && t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0),
     propagation.problem,
+    lostWarning(propagation),
     ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
     migrating
       && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),

@@ -32,7 +32,7 @@ public record Cluster(
 
     @Override
     public CompletableFuture<Void> forget(String member) {
-        return membership.links().forget(member).thenAccept(isForgotten -> {
+        return membership.forget(member).thenAccept(isForgotten -> {
             if (!isForgotten) {
                 throw RegistryException.precondition(
                         "member " + member + " is connected or unknown (expected: a lost member)");

@@ -15,8 +15,10 @@ import java.util.Set;
  * @param behind how many of them do not have the list
  * @param progress at most {@value #MAX_PROGRESS} subscribers, those that are behind first
  * @param problem why the report is incomplete, or empty
+ * @param lostMembers the servers that count as lost, sorted. Their subscribers are unknown, and are not waited for.
  */
-public record SubscriberReport(int subscribers, int behind, List<SubscriberProgress> progress, String problem) {
+public record SubscriberReport(
+        int subscribers, int behind, List<SubscriberProgress> progress, String problem, List<String> lostMembers) {
 
     /** The most subscribers that a report names. */
     public static final int MAX_PROGRESS = 1_000;
@@ -24,12 +26,22 @@ public record SubscriberReport(int subscribers, int behind, List<SubscriberProgr
     /** The report of a server without subscribers. */
     public static final SubscriberReport EMPTY = new SubscriberReport(0, 0, List.of(), "");
 
+    /** A report that leaves no server out. */
+    public SubscriberReport(int subscribers, int behind, List<SubscriberProgress> progress, String problem) {
+        this(subscribers, behind, progress, problem, List.of());
+    }
+
+    /** The report of a server that counts as lost. */
+    public static SubscriberReport lost(String member) {
+        return new SubscriberReport(0, 0, List.of(), "", List.of(member));
+    }
+
     /** The report of a server that could not be asked. */
     public static SubscriberReport unknown(String problem) {
         return new SubscriberReport(0, 0, List.of(), problem);
     }
 
-    /** Whether all subscribers have the list. */
+    /** Whether all subscribers have the list, except for those of lost servers. */
     public boolean isComplete() {
         return behind == 0 && problem.isEmpty();
     }
@@ -53,6 +65,11 @@ public record SubscriberReport(int subscribers, int behind, List<SubscriberProgr
                 subscribers,
                 behind,
                 List.copyOf(behindFirst.subList(0, Math.min(MAX_PROGRESS, behindFirst.size()))),
-                String.join("; ", problems));
+                String.join("; ", problems),
+                reports.stream()
+                        .flatMap(each -> each.lostMembers().stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 }

@@ -214,6 +214,11 @@ public final class DrainCalls {
                 .setMigrating(isMigrating(found.services()))
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained((int) alreadyDrained)
+                .addAllLostMembers(reports.values().stream()
+                        .flatMap(each -> each.getLostMembersList().stream())
+                        .distinct()
+                        .sorted()
+                        .toList())
                 .setComplete(effects.values().stream()
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))

@@ -106,6 +106,7 @@ public final class PropagationCalls {
                 .setPublishedAtMs(current.publishedAtMs())
                 .setComplete(report.isComplete())
                 .setProblem(report.problem())
+                .addAllLostMembers(report.lostMembers())
                 .setSubscribers(report.subscribers())
                 .setBehind(report.behind());
         report.progress().forEach(each -> message.addProgress(progress(each)));

@@ -104,6 +104,7 @@ final class DrainCommands {
                                     .build()));
             print(effect, out);
             checkDetails(effect.hasDetails());
+            PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
             if (effect.getInstances() == 0) {
                 invocation.warn("no instance matches yet; the drain is held for those that register");
             }
@@ -138,6 +139,7 @@ final class DrainCommands {
             // Beside an older server, the drain is an override.
             boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
             checkDetails(isDrain);
+            PropagationText.warnOfLost(drained.getPropagation().getLostMembersList(), invocation);
             if (drained.getMigrating()) {
                 invocation.warn(MIGRATING);
             }

@@ -5,6 +5,7 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.SubscriberProgress;
 import java.io.PrintWriter;
+import java.util.List;
 
 /** Prints which subscribers have a list. */
 final class PropagationText {
@@ -30,6 +31,13 @@ final class PropagationText {
                     each.getAddress());
         }
         table.print(out);
+    }
+
+    static void warnOfLost(List<String> members, Invocation invocation) {
+        for (String member : members) {
+            invocation.warn("server " + member + " counts as lost, so its subscribers are left out."
+                    + " If it still runs, they may have an older list");
+        }
     }
 
     private static String state(SubscriberProgress.State state) {

@@ -24,6 +24,7 @@ final class SubscribersCommand extends ServerCommand {
         if (propagation.getSubscribers() == 0) {
             service.requireIn(server);
         }
+        PropagationText.warnOfLost(propagation.getLostMembersList(), invocation);
         if (isJson()) {
             out.println(json(propagation, true));
         } else {

@@ -89,7 +89,7 @@ public final class SubscriberReports implements OtherSubscribers {
     }
 
     private static boolean isLongGone(MemberView member) {
-        return member.state() == MemberView.State.ENDED && member.stateMs() >= RECONNECT_MS;
+        return member.state() == MemberView.State.ENDED ? member.stateMs() >= RECONNECT_MS : member.countsAsLost();
     }
 
     /** Answers {@link #behind} for the subscribers of this server. */
@@ -117,9 +117,7 @@ public final class SubscriberReports implements OtherSubscribers {
         for (MemberView member : membership.view().members()) {
             switch (member.state()) {
                 case CONNECTED -> connected.add(member.name());
-                case COPYING, LOST ->
-                    reports.add(CompletableFuture.completedFuture(SubscriberReport.unknown(
-                            "server " + member.name() + " is not connected; its subscribers are unknown")));
+                case COPYING, LOST -> reports.add(CompletableFuture.completedFuture(ofSilent(member)));
                 case ENDED -> reports.add(afterEnd(member, timeoutMs));
                 case SELF -> {}
             }
@@ -158,6 +156,15 @@ public final class SubscriberReports implements OtherSubscribers {
                     .exceptionally(failure -> SubscriberReport.unknown("server " + name + " did not answer in time")));
         }
         return Futures.all(reports).thenApply(SubscriberReport::sum);
+    }
+
+    private static SubscriberReport ofSilent(MemberView member) {
+        return member.countsAsLost()
+                ? SubscriberReport.lost(member.name())
+                : SubscriberReport.unknown(
+                        "server " + member.name() + " is not connected, so its subscribers are unknown."
+                                + " Try again when a majority has missed it for --partition-grace,"
+                                + " or call Operator/ForgetMember if it is down for good");
     }
 
     /** The first reason why not all members list all changes; empty if they do. */

@@ -69,6 +69,10 @@ final class Link {
 
     private long lastMessageMs;
     private long changedMs;
+
+    /** When it was last connected directly, or this server could not tell because it had no majority. */
+    private long reachedMs;
+
     private long retryMs = FIRST_RETRY_MS;
 
     /** Why it could not be connected lately, as far as the log has it. */
@@ -98,6 +102,7 @@ final class Link {
     void start() {
         loop.run(() -> {
             changedMs = loop.nowMs();
+            reachedMs = changedMs;
             connect();
         });
         timer = loop.every(REPORT_MS, reports::sendHeartbeats);
@@ -295,7 +300,16 @@ final class Link {
         } else if (isConnected && calls.route() != null) {
             calls.ping(() -> disconnect("the direct connection works again"));
         }
+        if (isDirect() || !seesMoves) {
+            reachedMs = nowMs;
+        }
         runs.endLate(isConnected, seesMoves, isElsewhere);
+    }
+
+    /** See {@link MemberView#countsAsLost}. A relay does not count, because it carries no questions. */
+    private boolean countsAsLost() {
+        long graceMs = Math.max(context.config().lossGraceMs(), context.config().partitionGraceMs());
+        return !isDirect() && (isForgotten() || loop.nowMs() - reachedMs > graceMs);
     }
 
     /** Whether the member is lost, stops or has restarted, and its clients still have time to reconnect. */
@@ -374,6 +388,7 @@ final class Link {
                 member.name(),
                 state,
                 nowMs - changedMs,
+                countsAsLost(),
                 MemberMapper.info(member, runs.known(), beacon()),
                 present == null ? 0 : present.clients().all().size(),
                 present == null ? 0 : present.clients().digests().count(),

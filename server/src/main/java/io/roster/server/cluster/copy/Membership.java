@@ -180,6 +180,11 @@ public final class Membership {
         });
     }
 
+    /** See {@link Links#forget}. Completes when the view shows it. Any thread. */
+    public CompletableFuture<Boolean> forget(String member) {
+        return links.forget(member).whenCompleteAsync((isForgotten, failure) -> check(), loop::execute);
+    }
+
     public SubscriberQuestions questions() {
         return context.questions();
     }
@@ -275,6 +280,7 @@ public final class Membership {
                 members.self().name(),
                 MemberView.State.SELF,
                 loop.nowMs() - startMs,
+                /* countsAsLost= */ false,
                 new MemberInfo(
                         config.nodeName().isEmpty() ? members.self().name() : config.nodeName(),
                         config.host(),

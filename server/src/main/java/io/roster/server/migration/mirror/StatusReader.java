@@ -11,6 +11,7 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.MovedNamespace;
 import io.roster.server.admin.api.Sentences;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.model.Copies;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.MigrationText;
@@ -77,8 +78,10 @@ final class StatusReader {
                             .sum())
                     .setExpectedMs(Math.max(0, -worker.get().shared().times().elapsedMs(plan.getExpectedUntilMs())));
             addClientsThere(status, countedMs);
-            Workers workers = worker.get().shared().workers();
-            if (answers.size() < workers.known() + workers.lost()) {
+            long awaited = own.members().all().stream()
+                    .filter(each -> each.state() != MemberView.State.ENDED && !each.countsAsLost())
+                    .count();
+            if (answers.size() < awaited) {
                 Sentences.set(
                         MigrationText.WORKER_SILENT.of(),
                         status::setClientsHereUnknown,

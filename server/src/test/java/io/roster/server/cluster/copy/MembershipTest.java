@@ -401,6 +401,40 @@ class MembershipTest {
     }
 
     @Test
+    void aSilentMemberCountsAsLostAfterThePartitionGraceButOnlyForAMajority() {
+        cluster.cut(0, 2, true);
+        cluster.cut(1, 2, true);
+        cluster.pass(TestCluster.PARTITION_GRACE_MS);
+        assertThat(lostFor(0)).isEmpty();
+
+        cluster.pass(10_000);
+        assertThat(lostFor(0)).containsExactly(name(2));
+        assertThat(lostFor(2)).isEmpty();
+
+        cluster.cut(0, 2, false);
+        cluster.pass(10_000);
+        assertThat(lostFor(0)).isEmpty();
+    }
+
+    /** A relay carries no questions, so its subscribers would be unknown for ever. */
+    @Test
+    void aMemberThatIsOnlyRelayedCountsAsLostToo() {
+        cluster.cut(0, 2, true);
+
+        cluster.pass(TestCluster.PARTITION_GRACE_MS + 10_000);
+
+        assertThat(lostFor(0)).containsExactly(name(2));
+        assertThat(lostFor(1)).isEmpty();
+    }
+
+    private List<String> lostFor(int member) {
+        return cluster.membership(member).view().members().stream()
+                .filter(MemberView::countsAsLost)
+                .map(MemberView::name)
+                .toList();
+    }
+
+    @Test
     void aSilentHeartbeatClientIsUnhealthyEverywhere() {
         cluster.node(0).beater("h").registers("s", "10.0.0.1:80");
         cluster.pass(21_000);
