@@ -56,6 +56,11 @@ groups:
         expr: roster_problem{kind="clock"} == 1
         annotations:
           summary: "The clock of {{ $labels.instance }} has jumped; roster status shows by how much"
+      - alert: RosterMemberListDiffers
+        expr: roster_problem{kind="member-list"} == 1
+        for: 30m
+        annotations:
+          summary: "The member list of {{ $labels.instance }} differs from the cluster; roster status shows how"
       - alert: RosterServiceUnavailable
         expr: max by (job, service_namespace, service_group, service_name) (roster_service_unavailable) == 1
         for: 2m

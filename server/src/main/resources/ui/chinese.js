@@ -458,6 +458,7 @@ export const chinese = {
   'Target': '对象',
   'Target namespace': '目标命名空间',
   'The Raft log is not applied': 'Raft 日志未被应用',
+  'The member list differs': '成员列表不一致',
   'The clock has jumped': '时钟发生了跳变',
   'The Raft snapshot fails': 'Raft 快照失败',
   'The audit log fails': '审计日志故障',

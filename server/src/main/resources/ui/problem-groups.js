@@ -73,6 +73,7 @@ export const memberProblems = {
   KIND_FILE_RELOAD: t('A changed file was rejected'),
   KIND_IDENTITY_PROVIDER: t('An identity provider fails'),
   KIND_CLOCK: t('The clock has jumped'),
+  KIND_MEMBER_LIST: t('The member list differs'),
 };
 
 /** @type {(report?: Report, cluster?: Members) => Row[]} */

@@ -16,6 +16,7 @@ import io.roster.server.cluster.ask.GrpcTransport;
 import io.roster.server.cluster.ask.KeyProofs;
 import io.roster.server.cluster.ask.LogMembers;
 import io.roster.server.cluster.ask.LogProgress;
+import io.roster.server.cluster.ask.MemberAgreement;
 import io.roster.server.cluster.ask.MemberCalls;
 import io.roster.server.cluster.ask.MemberChanges;
 import io.roster.server.cluster.ask.OperatorQuestions;
@@ -26,6 +27,7 @@ import io.roster.server.cluster.copy.Majority;
 import io.roster.server.cluster.copy.Membership;
 import io.roster.server.cluster.copy.SavedCopies;
 import io.roster.server.cluster.member.ClusterConfig;
+import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberList;
@@ -80,6 +82,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private static final long FIRST_READ_TIMEOUT_MS = 1_000;
 
     private static final long BALANCE_MS = 1_000;
+    private static final long REMOVED_CHECK_MS = 200;
 
     private final ServerBase base;
     private final ServerConfig config;
@@ -89,12 +92,17 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final MemberCalls calls = new MemberCalls(this::transport);
     private final MemberWatcher watcher;
     private final Membership membership;
+    private final MemberAgreement agreement;
     private final SavedCopies saved;
     private final LogMembers logMembers;
     private final SharedLog sharedLog;
     private final ConfigClients configClients;
     private final FeedService service;
     private final Cluster cluster;
+    private volatile boolean isLeaving;
+
+    /** Whether clients are sent away because this server was removed. Confined to the loop of the base. */
+    private boolean isDismissing;
 
     ClusterGroup(ServerBase base, MemberSource source) throws IOException {
         this.base = base;
@@ -105,9 +113,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
 
         this.own = config.cluster().of(members.self());
-        this.hasMembersFile = !source.isFixed() && !source.isDelayed();
-        this.logMembers = new LogMembers(members, calls);
-        this.watcher = new MemberWatcher(source, members, this::update);
+        this.hasMembersFile = source.isFile();
+        KnownMembers known = new KnownMembers(members, source.isDelayed());
+        this.logMembers = new LogMembers(known, calls);
+        this.watcher = new MemberWatcher(source, members, this::onList);
         this.port = new ClusterPort(
                 members.self(), base.loops(), tls, tls == null ? proofs(config.tokenKey(), base.access()) : null);
         this.membership = new Membership(
@@ -130,9 +139,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         this.configClients = new ConfigClients(membership, calls, progress, node.configClients());
         var questions = new OperatorQuestions(calls, membership, configClients);
         var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
-        var changes = new MemberChanges(source, logMembers, calls, watcher);
+        this.agreement = new MemberAgreement(known, membership, calls, loop);
+        var changes = new MemberChanges(source, agreement, membership, sharedLog, calls, watcher);
         this.service = new FeedService(
                 changes,
+                agreement,
                 membership,
                 node.activeChecks(),
                 subscribers,
@@ -140,7 +151,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 configClients,
                 node.registry(),
                 watcher.thread());
-        this.cluster = new Cluster(membership, port, sharedLog, changes, subscribers, questions);
+        this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
         Majority.warnIfEven(members.size());
     }
 
@@ -168,12 +179,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         return port.connect(member);
     }
 
-    /** Other servers belong to the cluster from now on. */
-    private void update(MemberList members) {
-        log.info("the members are {} and this server, {}", members.others(), members.self());
-        Majority.warnIfEven(members.size());
-        logMembers.update(members);
-        membership.update(members);
+    private void onList(MemberList list) {
+        agreement.onList(list);
     }
 
     @Override
@@ -194,6 +201,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public void share(DurableStore durable) {
         durable.share();
+        agreement.use(durable);
     }
 
     @Override
@@ -232,6 +240,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         if (data.saved().isOn()) {
             var unused = membership.copied().thenRun(saved::start);
         }
+        agreement.start();
         watcher.start();
     }
 
@@ -248,11 +257,13 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         data.awaitRestored();
         // A server that was removed and returns has an old Raft log, and no leader until the others accept it.
         boolean mayHaveOldLog = hasMembersFile && durable != null && durable.hasLog() && durable.mayLag();
-        long timeoutMs = hasMembersFile ? FILE_JOIN_TIMEOUT_MS : JOIN_TIMEOUT_MS;
-        try {
-            Threads.await(membership.copied(), timeoutMs, "copying");
-        } catch (IOException incomplete) {
-            log.warn("the lists are incomplete: other members have not sent all within {} ms", timeoutMs);
+        awaitCopies();
+        if (cluster.isRemoved()) {
+            log.warn("{}", cluster.problem());
+            while (cluster.isRemoved()) {
+                Threads.sleep(REMOVED_CHECK_MS, "waiting to be added to the cluster");
+            }
+            awaitCopies();
         }
         membership.beginClock().join();
         if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
@@ -268,19 +279,38 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
     }
 
+    private void awaitCopies() {
+        long timeoutMs = hasMembersFile ? FILE_JOIN_TIMEOUT_MS : JOIN_TIMEOUT_MS;
+        try {
+            Threads.await(
+                    agreement.whenConnecting().thenCompose(known -> membership.copiedFromAll()), timeoutMs, "copying");
+        } catch (IOException incomplete) {
+            log.warn("the lists are incomplete: other members have not sent all within {} ms", timeoutMs);
+        }
+    }
+
     @Override
     public boolean knowsAllInstances() {
         return membership.view().knowsAllInstances();
     }
 
     @Override
-    public void serve(List<Protocol> protocols) {
-        base.every(BALANCE_MS, () -> balanceClients(protocols));
+    public void serve(ServerPorts ports) {
+        List<Protocol> protocols = ports.features().protocols();
+        base.every(BALANCE_MS, () -> {
+            followRemoval(ports);
+            if (isDismissing) {
+                protocols.forEach(Protocol::dismiss);
+            } else {
+                balanceClients(protocols);
+            }
+        });
         membership.phase(MemberInfo.Phase.SERVING);
     }
 
     @Override
     public void leave(List<Protocol> protocols) {
+        isLeaving = true;
         membership.phase(MemberInfo.Phase.LEAVING);
         try {
             if (cluster.all().stream()
@@ -296,6 +326,23 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
     }
 
+    /** A removed server gets no more changes, so its main port answers only health checks until it is added again. */
+    private void followRemoval(ServerPorts ports) {
+        if (isLeaving || cluster.isRemoved() == isDismissing) {
+            return;
+        }
+        isDismissing = !isDismissing;
+        if (isDismissing) {
+            log.warn("this server was removed from its cluster: clients are asked to connect to another server");
+            membership.phase(MemberInfo.Phase.JOINING);
+            ports.acceptHealthChecks();
+        } else {
+            log.info("this server was added to its cluster again");
+            ports.accept();
+            membership.phase(MemberInfo.Phase.SERVING);
+        }
+    }
+
     /** Sends the clients the addresses of new servers, and asks some clients to leave if other servers have fewer. */
     private void balanceClients(List<Protocol> protocols) {
         int leaving = membership.view().leavingClients();
@@ -306,6 +353,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public void close() {
         sharedLog.close();
+        agreement.close();
         watcher.close();
         saved.close();
         membership.close();

@@ -66,7 +66,7 @@ public final class RosterServer implements AutoCloseable {
             ports.accept();
             isReady = true;
             // Last: now the others send clients here.
-            group.serve(ports.features().protocols());
+            group.serve(ports);
             ports.features().forEach(Feature::start);
             ports.logSettings();
         } catch (IOException | RuntimeException | Error failure) {
@@ -78,6 +78,8 @@ public final class RosterServer implements AutoCloseable {
     private ServerState state() {
         if (isStopping) {
             return ServerState.STOPPING;
+        } else if (group.members().isRemoved()) {
+            return ServerState.REMOVED;
         } else if (!isReady || data.isCopying()) {
             return ServerState.STARTING;
         }

@@ -73,7 +73,7 @@ interface ServerGroup {
     }
 
     /** This server accepts clients from now on. */
-    default void serve(List<Protocol> protocols) {}
+    default void serve(ServerPorts ports) {}
 
     /** This server stops. Its clients go to the others, but not all at once. */
     default void leave(List<Protocol> protocols) {}

@@ -7,6 +7,7 @@ import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.api.ServerVersion;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.protocol.Protocol;
@@ -77,7 +78,7 @@ final class ServerPorts {
                 base.streams(),
                 state,
                 data::logView,
-                () -> problems(data),
+                () -> problems(data, group.members()),
                 group.members(),
                 this::dnsName,
                 plainText::hosts);
@@ -135,7 +136,7 @@ final class ServerPorts {
         return dns == null ? 0 : dns.endpoint().port();
     }
 
-    private List<Problem> problems(ServerData data) {
+    private List<Problem> problems(ServerData data, Members members) {
         // Another member may ask while the features are created.
         Stream<Problem> ofSecrets = features == null
                 ? Stream.empty()
@@ -143,6 +144,7 @@ final class ServerPorts {
         return Streams.concat(
                         data.problems().stream(),
                         ofSecrets,
+                        members.problems(),
                         base.node().registry().clock().problems(),
                         base.files().problems(),
                         base.access().problems())

@@ -30,7 +30,7 @@ final class Help {
           rollout start|status|list|pause|resume|exclude|promote|abort     canary rollouts
           secret seal|reseal|status|new-key    encrypt passwords in configurations; rotate keys
         Administration
-          status, members, clients        server status; cluster members; connected clients
+          status, clients, members, members add|remove    server status; connected clients; the cluster
           namespace list|create|delete,  user list|set|revoke|delete,  token list|create|delete,  audit
           download-backup, verify-backup  take a backup over the network; check one without restoring
           login, logout, call             save the server and login; forget them; call the API

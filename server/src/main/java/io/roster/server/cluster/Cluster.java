@@ -2,19 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.proto.cluster.v1.MemberChange;
 import io.roster.server.cluster.ask.ClusterPort;
+import io.roster.server.cluster.ask.MemberAgreement;
 import io.roster.server.cluster.ask.MemberChanges;
 import io.roster.server.cluster.ask.SharedLog;
 import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.member.MemberEffect;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.OtherSubscribers;
 import io.roster.server.config.ReadIndex;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +26,16 @@ public record Cluster(
         Membership membership,
         ClusterPort port,
         SharedLog sharedLog,
+        MemberAgreement agreement,
         MemberChanges changes,
         OtherSubscribers subscribers,
         OtherServers others)
         implements Members {
 
     private static final Logger log = LoggerFactory.getLogger(Cluster.class);
+
+    private static final String REMOVED =
+            "this server is not a member of its cluster; stop it, or add it with roster members add";
 
     @Override
     public CompletableFuture<Void> forget(String member) {
@@ -52,9 +59,28 @@ public record Cluster(
     }
 
     @Override
-    public CompletableFuture<List<String>> change(String member, boolean isAdded) {
-        return changes.apply(
-                MemberChange.newBuilder().setMember(member).setAdded(isAdded).build());
+    public CompletableFuture<MemberEffect> change(String member, Change change) {
+        return changes.apply(member, change);
+    }
+
+    @Override
+    public CompletableFuture<MemberEffect> check(String member, Change change) {
+        return changes.check(member, change);
+    }
+
+    @Override
+    public boolean areChangeable() {
+        return changes.arePossible();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return agreement.known().present().isRemoved();
+    }
+
+    @Override
+    public Stream<Problem> problems() {
+        return isRemoved() ? Problem.Kind.MEMBER_LIST.because(REMOVED) : agreement.problems();
     }
 
     @Override
@@ -74,6 +100,9 @@ public record Cluster(
 
     @Override
     public String problem() {
+        if (isRemoved()) {
+            return REMOVED;
+        }
         String certificate = port.problem();
         return certificate.isEmpty() ? membership.view().problem() : "other servers refuse this one: " + certificate;
     }

@@ -7,7 +7,8 @@ package io.roster.server.durable;
  * members; see {@link DurableStore#supports}. A feature leaves this list when the oldest supported member has it.
  */
 public enum ClusterFeature {
-    LOGIN_REVOCATION(4, "revoking logins");
+    LOGIN_REVOCATION(4, "revoking logins"),
+    MEMBERS_IN_LOG(4, "keeping the members in the Raft log");
 
     private final int version;
     private final String description;

@@ -213,6 +213,7 @@ final class CommandMapper {
                 DrainCommand command = TrafficMapper.command(stored.getDrain());
                 yield (state, index) -> Effect.of(state.services().apply(command), null);
             }
+            case SET_MEMBERS -> (state, index) -> state.apply(stored.getSetMembers());
             case RESTORE -> (state, index) -> state.apply(stored.getRestore());
             default -> {
                 DurableCommand<?> command = command(stored);

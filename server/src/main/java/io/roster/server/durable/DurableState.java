@@ -5,6 +5,7 @@ package io.roster.server.durable;
 import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.proto.storage.v1.StoredRequests;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
@@ -58,6 +59,7 @@ final class DurableState {
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
     private final AppliedRequests requests = new AppliedRequests();
+    private volatile StoredMembers members = StoredMembers.getDefaultInstance();
 
     /** The digest of the rest without configurations; null after a change. */
     private @Nullable Long othersDigest;
@@ -141,6 +143,19 @@ final class DurableState {
             changedConfigs.add(ConfigMapper.key(record.getConfig().getKey()));
         }
         return Effect.at(0);
+    }
+
+    /** Replaces the members, unless another change came first. */
+    synchronized Effect apply(StoredMembers next) {
+        if (next.getRevision() != members.getRevision() + 1) {
+            throw RegistryException.aborted(ErrorText.MEMBERS_CHANGED.of());
+        }
+        members = next;
+        return Effect.at(next.getRevision());
+    }
+
+    StoredMembers members() {
+        return members;
     }
 
     /** Applies a command about namespaces; see {@link DurableServices#apply}. */
@@ -258,6 +273,7 @@ final class DurableState {
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
             case REVOCATION -> accounts = accounts.with(AccountMapper.revocation(record.getRevocation()));
             case REQUESTS -> requests.restore(record.getRequests());
+            case MEMBERS -> members = record.getMembers();
             case CONTENT ->
                 configs.contents()
                         .restore(
@@ -279,7 +295,11 @@ final class DurableState {
 
     /** See {@link CommandLog.Applier#snapshot}. */
     CommandLog.Snapshot snapshot() {
-        return snapshot(Iterators.concat(records(), requests.records().iterator()));
+        // A backup has no members, so that recover and restore begin with those of the lists.
+        List<Record> ofCluster = members.getRevision() == 0
+                ? List.of()
+                : List.of(Record.newBuilder().setMembers(members).build());
+        return snapshot(Iterators.concat(records(), requests.records().iterator(), ofCluster.iterator()));
     }
 
     private static CommandLog.Snapshot snapshot(Iterator<Record> records) {
@@ -318,6 +338,7 @@ final class DurableState {
         configs.clear();
         configs.use(Lineage.NONE);
         requests.restore(StoredRequests.getDefaultInstance());
+        members = StoredMembers.getDefaultInstance();
 
         othersDigest = null;
     }

@@ -4,6 +4,7 @@ package io.roster.server.durable;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.client.ClientManager;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigListener;
@@ -301,6 +302,16 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public LiveBackup backUp(boolean isStale) {
         checkPresent();
         return applier.backUp(isStale);
+    }
+
+    /** The members of the cluster, as far as this server has applied the log. */
+    public StoredMembers members() {
+        return applier.members();
+    }
+
+    /** See {@link CommandLog#voters}. */
+    public CompletableFuture<Voters> voters() {
+        return commands.open().thenCompose(CommandLog::voters);
     }
 
     ChangeJournal journal() {

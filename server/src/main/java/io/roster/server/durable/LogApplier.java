@@ -3,6 +3,7 @@
 package io.roster.server.durable;
 
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.core.model.Drain;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -83,6 +84,12 @@ final class LogApplier implements CommandLog.Applier {
 
     DurableState state() {
         return state;
+    }
+
+    /** A log that is being opened needs its members to find the leader. */
+    StoredMembers members() {
+        DurableState opening = restored;
+        return (opening == null ? state : opening).members();
     }
 
     CompletableFuture<Long> drainRevision() {

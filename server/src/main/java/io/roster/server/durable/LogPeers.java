@@ -65,6 +65,14 @@ public interface LogPeers {
         return server.equals(self()) || others().contains(server);
     }
 
+    /** Whether the log holds the members. A majority of them has joined it then, and added ones need not have. */
+    default boolean areInLog() {
+        return false;
+    }
+
+    /** This server's log has this id from now on; empty if it has none yet. */
+    default void onLogId(String id) {}
+
     /** Whether other servers can join, now or later. */
     default boolean canGrow() {
         return true;

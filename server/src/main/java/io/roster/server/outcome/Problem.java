@@ -28,7 +28,9 @@ public record Problem(Kind kind, String reason) {
         /** The server has stopped applying the Raft log, so its clients may get old durable data. */
         LOG_NOT_APPLIED,
         /** The wall clock has jumped lately, so timestamps may be wrong. */
-        CLOCK;
+        CLOCK,
+        /** The server's list differs from the members, the majority's list was rejected, or the server was removed. */
+        MEMBER_LIST;
 
         /** The problem with this reason; none if the reason is empty. */
         public Stream<Problem> because(String reason) {

@@ -28,6 +28,9 @@ public interface Protocol extends Feature {
     /** Asks all clients to leave, one after the other, while this server still serves them. May wait that long. */
     default void sendAway(long withinMs) throws InterruptedException {}
 
+    /** Asks the clients to leave, because this server was removed. Called each second on a loop; must not wait. */
+    default void dismiss() {}
+
     /** The gRPC port is about to reject new calls. */
     default void beforeDrain() {}
 

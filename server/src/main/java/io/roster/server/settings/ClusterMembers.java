@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 /** The value of {@link Setting#CLUSTER_MEMBERS}: a list of addresses, a file with one, or a DNS name. */
 final class ClusterMembers implements MemberSource {
 
-    private static final int MAX = 9;
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final String FILE = "file:";
     private static final String DNS = "dns:";
@@ -65,10 +64,21 @@ final class ClusterMembers implements MemberSource {
     }
 
     @Override
-    public void change(String member, boolean isAdded) throws IOException {
-        if (!text.startsWith(FILE)) {
+    public void checkChangeable() throws IOException {
+        if (!isFile()) {
             throw new IOException(Setting.CLUSTER_MEMBERS.key() + " is " + text
                     + " (expected: file:PATH, so that it can be changed)");
+        }
+        Path directory = Path.of(text.substring(FILE.length())).toAbsolutePath().resolveSibling("");
+        if (!Files.isWritable(directory)) {
+            throw new IOException(directory + " is read-only");
+        }
+    }
+
+    @Override
+    public void change(String member, boolean isAdded) throws IOException {
+        if (!isFile()) {
+            checkChangeable();
         }
         String name = member(member).name();
         Path file = Path.of(text.substring(FILE.length())).toAbsolutePath();
@@ -104,13 +114,31 @@ final class ClusterMembers implements MemberSource {
      */
     @Override
     public MemberList read() throws IOException {
-        if (text.startsWith(FILE)) {
-            return select(addresses(lines()));
-        } else if (text.startsWith(DNS)) {
-            MemberList found = select(inDns(member(text.substring(DNS.length()))));
-            return new MemberList(found.self(), found.others(), Math.max(size, found.size()));
+        return sized(select(addresses()));
+    }
+
+    @Override
+    public MemberList read(Member self) throws IOException {
+        Set<Member> members = members(addresses());
+        if (members.isEmpty()) {
+            throw invalid(members, "at least one member");
         }
-        return select(Arrays.asList(text.split(",", -1)));
+        List<Member> others = new ArrayList<>(members);
+        boolean hasSelf = others.remove(self);
+        return sized(new MemberList(self, List.copyOf(others), members.size(), hasSelf));
+    }
+
+    private MemberList sized(MemberList found) {
+        return isDelayed()
+                ? new MemberList(found.self(), found.others(), Math.max(size, found.size()), found.hasSelf())
+                : found;
+    }
+
+    private List<String> addresses() throws IOException {
+        if (isFile()) {
+            return addresses(lines());
+        }
+        return isDelayed() ? inDns(member(text.substring(DNS.length()))) : Arrays.asList(text.split(",", -1));
     }
 
     private List<String> lines() throws IOException {
@@ -153,12 +181,17 @@ final class ClusterMembers implements MemberSource {
                 .toList();
     }
 
-    private MemberList select(List<String> addresses) {
+    private Set<Member> members(List<String> addresses) {
         Set<Member> members = new LinkedHashSet<>();
         addresses.forEach(address -> members.add(member(address.strip())));
-        if (members.size() > MAX) {
-            throw invalid(members, "at most " + MAX + " members");
+        if (members.size() > MemberList.MAX) {
+            throw invalid(members, "at most " + MemberList.MAX + " members");
         }
+        return members;
+    }
+
+    private MemberList select(List<String> addresses) {
+        Set<Member> members = members(addresses);
         List<Member> here = here(members);
         if (here.size() != 1) {
             throw invalid(

@@ -68,6 +68,13 @@ public enum ErrorText implements Template {
     IN_USERS_FILE("{0} is in the users file (expected: a change of this file)"),
     IN_USERS_FILE_ALREADY("{0} is in the users file already"),
     USERS_FILE_UNWRITABLE("the users file cannot be changed: {0}"),
+    MEMBERS_CHANGED("the members were not changed: another change came first. Try again"),
+    NO_SUCH_MEMBER("{0} is not a member. The members are {1}"),
+    TOO_MANY_MEMBERS("a cluster has at most {0} members. Remove one first"),
+    NO_VOTER_LEFT("no voter would be left. Add another server first, and wait until it votes"),
+    QUORUM_AT_RISK("only {0} of {1} voters would be connected, which is no quorum. Start or remove {2} first"),
+    STILL_VOTES(
+            "{0} was removed, but still votes. Do not stop it yet: check the other members, and repeat the removal"),
     MEMBERS_FILE_UNWRITABLE("the file with the members cannot be changed: {0}"),
     NO_AUTHENTICATION("the server requires no authentication, so it has no users (expected: the setting users)"),
     WRONG_PASSWORD("unknown user or wrong password"),

@@ -11,6 +11,8 @@ public enum ServerState {
     READY,
     /** An event loop hangs or has died: many requests would not be answered. */
     UNRESPONSIVE,
+    /** It is no member of its cluster, and sends its clients away. */
+    REMOVED,
     /** Not any more. */
     STOPPING;
 

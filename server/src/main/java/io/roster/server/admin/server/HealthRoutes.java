@@ -58,6 +58,9 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
     /** Any other request to a server that starts. */
     public void notYet(Exchange exchange) {
         String reason = members.problem();
-        PlainApi.writeError(exchange, 503, "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
+        PlainApi.writeError(
+                exchange,
+                503,
+                members.isRemoved() ? reason : "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
     }
 }

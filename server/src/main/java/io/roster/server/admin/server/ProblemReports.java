@@ -60,6 +60,7 @@ public final class ProblemReports {
             case IDENTITY_PROVIDER -> MemberProblem.Kind.KIND_IDENTITY_PROVIDER;
             case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
             case CLOCK -> MemberProblem.Kind.KIND_CLOCK;
+            case MEMBER_LIST -> MemberProblem.Kind.KIND_MEMBER_LIST;
         };
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.admin.server;
 
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.AddMemberResponse;
+import io.roster.proto.v1.CheckMemberChangeResponse;
 import io.roster.proto.v1.EndStartupGraceResponse;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersResponse;
@@ -15,6 +16,8 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.cluster.member.MemberEffect;
+import io.roster.server.cluster.member.Members.Change;
 import io.roster.server.core.state.HeldRemovals;
 import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
@@ -96,38 +99,33 @@ public final class ServerCalls {
             context.authorize(caller, "ListMembers");
             return ListMembersResponse.newBuilder()
                     .addAllMembers(Lists.transform(context.members().all(), ServerEncoder::member))
-                    .setChangeable(context.server()
-                            .settings()
-                            .getOrDefault("cluster-members", "")
-                            .startsWith("file:"))
+                    .setChangeable(context.members().areChangeable())
                     .setDurableLog(ServerEncoder.durableLog(
                             context.server().durableLog().get()))
                     .build();
         });
         methods.later(
                 OperatorGrpc.getAddMemberMethod(),
-                (request, caller) -> audited(
-                                context,
-                                caller,
-                                "ChangeMembers",
-                                "AddMember",
-                                request.getMember(),
-                                member -> context.members().change(member, true))
-                        .thenApply(failed -> AddMemberResponse.newBuilder()
-                                .addAllFailed(failed)
+                (request, caller) -> change(context, caller, "AddMember", request.getMember(), Change.ADD)
+                        .thenApply(effect -> AddMemberResponse.newBuilder()
+                                .addAllFailed(effect.failed())
+                                .setEffect(ServerEncoder.effect(effect))
                                 .build()));
         methods.later(
                 OperatorGrpc.getRemoveMemberMethod(),
-                (request, caller) -> audited(
-                                context,
-                                caller,
-                                "ChangeMembers",
-                                "RemoveMember",
-                                request.getMember(),
-                                member -> context.members().change(member, false))
-                        .thenApply(failed -> RemoveMemberResponse.newBuilder()
-                                .addAllFailed(failed)
+                (request, caller) -> change(context, caller, "RemoveMember", request.getMember(), Change.REMOVE)
+                        .thenApply(effect -> RemoveMemberResponse.newBuilder()
+                                .addAllFailed(effect.failed())
+                                .setEffect(ServerEncoder.effect(effect))
                                 .build()));
+        methods.later(OperatorGrpc.getCheckMemberChangeMethod(), (request, caller) -> {
+            context.authorize(caller, "ChangeMembers");
+            return context.members()
+                    .check(request.getMember(), request.getRemove() ? Change.REMOVE : Change.ADD)
+                    .thenApply(effect -> CheckMemberChangeResponse.newBuilder()
+                            .setEffect(ServerEncoder.effect(effect))
+                            .build());
+        });
         methods.empty(
                 OperatorGrpc.getTransferLeaderMethod(),
                 (request, caller) -> audited(
@@ -136,7 +134,8 @@ public final class ServerCalls {
                         "TransferLeader",
                         "TransferLeader",
                         request.getMember(),
-                        member -> context.members().lead(member).thenApply(done -> List.of())));
+                        context.members()::lead,
+                        done -> List.of()));
         methods.empty(
                 OperatorGrpc.getForgetMemberMethod(),
                 (request, caller) -> audited(
@@ -145,25 +144,40 @@ public final class ServerCalls {
                         "ForgetMember",
                         "ForgetMember",
                         request.getMember(),
-                        member -> context.members().forget(member).thenApply(done -> List.of())));
+                        context.members()::forget,
+                        done -> List.of()));
+    }
+
+    private static CompletableFuture<MemberEffect> change(
+            AdminContext context, Caller caller, String action, String member, Change change) {
+        return audited(
+                context,
+                caller,
+                "ChangeMembers",
+                action,
+                member,
+                name -> context.members().change(name, change),
+                MemberEffect::failed);
     }
 
     /**
      * Authorizes a change of a member, and records its request and its outcome. A denial has another name.
      *
-     * @param change completes with the members that have not made the change
+     * @param failedIn the members that have not made the change
      */
-    private static CompletableFuture<List<String>> audited(
+    private static <T> CompletableFuture<T> audited(
             AdminContext context,
             Caller caller,
             String denied,
             String action,
             String member,
-            Function<String, CompletableFuture<List<String>>> change) {
+            Function<String, CompletableFuture<T>> change,
+            Function<T, List<String>> failedIn) {
         context.authorize(caller, denied);
         context.access().auditOperation(caller, action, member, "requested");
-        return CompletableFuture.completedFuture(member).thenCompose(change).whenComplete((failed, failure) -> {
-            if (failure != null || failed.isEmpty()) {
+        return CompletableFuture.completedFuture(member).thenCompose(change).whenComplete((result, failure) -> {
+            List<String> failed = failure == null ? failedIn.apply(result) : List.of();
+            if (failed.isEmpty()) {
                 context.access().auditOperation(caller, action, member, AuditLog.outcome(failure));
             } else {
                 context.access()

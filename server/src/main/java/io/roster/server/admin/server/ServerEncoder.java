@@ -4,6 +4,7 @@ package io.roster.server.admin.server;
 
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.Member;
+import io.roster.proto.v1.MemberEffect;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.durable.DurableLogView;
@@ -65,5 +66,15 @@ final class ServerEncoder {
             message.setComparedMs(replication.comparedMs());
         }
         return message.build();
+    }
+
+    static MemberEffect effect(io.roster.server.cluster.member.MemberEffect effect) {
+        return MemberEffect.newBuilder()
+                .setChanges(effect.changes())
+                .setInLog(effect.isInLog())
+                .addAllMembers(effect.members())
+                .addAllVoters(effect.voters().all())
+                .addAllDisconnectedVoters(effect.voters().disconnected())
+                .build();
     }
 }

@@ -89,6 +89,8 @@ public final class ClientCommands {
         ALL.put("status", StatusCommand.class);
         ALL.put("download-backup", DownloadBackupCommand.class);
         ALL.put("members", MembersCommand.class);
+        ALL.put("members add", MemberChangeCommand.Add.class);
+        ALL.put("members remove", MemberChangeCommand.Remove.class);
         ALL.put("clients", ClientsCommand.class);
         ALL.put("audit", AuditCommand.class);
         ALL.put("namespace list", NamespaceCommands.ListAll.class);

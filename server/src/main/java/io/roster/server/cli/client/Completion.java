@@ -73,7 +73,8 @@ public final class Completion {
         if (typed.size() > 1 && List.of("-o", "--output").contains(typed.get(typed.size() - 2))) {
             all = Stream.of("json");
         } else if (name != null) {
-            all = ofCommand(name, before, last);
+            all = Stream.concat(
+                    ofCommand(name, before, last), ClientCommands.below(String.join(" ", before)).keySet().stream());
         } else if (before.isEmpty() || before.equals(List.of("help"))) {
             all = Stream.concat(others.stream(), ClientCommands.names().stream().map(each -> each.split(" ", 2)[0]));
         } else {

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */
-@Command(description = "Lists the cluster members and the state of the Raft log.")
+@Command(
+        description = "Lists the cluster members and the state of the Raft log. See also: members add, members remove.")
 final class MembersCommand extends ServerCommand {
 
     @Override

@@ -5,10 +5,7 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
-import io.roster.proto.v1.MemberProblem;
-import io.roster.proto.v1.ProblemReport;
 import io.roster.proto.v1.ServerSummary;
-import io.roster.proto.v1.ServiceRef;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -60,7 +57,7 @@ final class StatusCommand extends ServerCommand {
         if (all.getPlainTextClientsCount() > 0) {
             table.row("Plain text", String.join(", ", all.getPlainTextClientsList()));
         }
-        addProblems(all.getProblemReport(), table);
+        StatusProblems.addTo(table, all, members);
         print(all, table, out);
         invocation.warnIfIncomplete(all.getProblem());
         List<String> older = all.hasProblemReport()
@@ -68,32 +65,6 @@ final class StatusCommand extends ServerCommand {
                 : List.of(server.address().hostPort());
         if (!older.isEmpty()) {
             invocation.warn("older releases report no problems: " + String.join(", ", older));
-        }
-    }
-
-    private static void addProblems(ProblemReport report, Table table) {
-        for (MemberProblem problem : report.getProblemsList()) {
-            String what = switch (problem.getKind()) {
-                case KIND_RAFT_SNAPSHOT -> "cannot write Raft snapshots";
-                case KIND_REGISTRY_SNAPSHOT -> "cannot write registry snapshots";
-                case KIND_AUDIT_LOG -> "cannot write all audit events";
-                case KIND_SECRETS -> "cannot decrypt secrets";
-                case KIND_FILE_RELOAD -> "has rejected a changed file";
-                case KIND_IDENTITY_PROVIDER -> "cannot use an identity provider";
-                case KIND_LOG_NOT_APPLIED -> "has stopped applying the Raft log";
-                case KIND_CLOCK -> "has an unsteady clock";
-                case KIND_UNSPECIFIED, UNRECOGNIZED -> "reports";
-            };
-            table.row(
-                    "Problem",
-                    (problem.getMember().isEmpty() ? "the server" : problem.getMember()) + ' ' + what + ": "
-                            + problem.getReason());
-        }
-        for (ServiceRef service : report.getUnavailableServicesList()) {
-            table.row("Problem", "no healthy instance for subscribers of " + ServiceArgument.text(service));
-        }
-        if (report.getMoreServices()) {
-            table.row("Problem", "more services have no healthy instance for their subscribers");
         }
     }
 }

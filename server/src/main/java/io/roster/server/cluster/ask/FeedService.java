@@ -47,6 +47,7 @@ import java.util.concurrent.Executor;
 public final class FeedService extends ClusterGrpc.ClusterImplBase {
 
     private final MemberChanges changes;
+    private final MemberAgreement agreement;
     private final Membership membership;
     private final ActiveChecks checks;
     private final SubscriberReports subscribers;
@@ -67,6 +68,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
      */
     public FeedService(
             MemberChanges changes,
+            MemberAgreement agreement,
             Membership membership,
             ActiveChecks checks,
             SubscriberReports subscribers,
@@ -80,6 +82,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
         this.configClients = configClients;
         this.registry = registry;
         this.changes = changes;
+        this.agreement = agreement;
         this.membership = membership;
         this.slow = slow;
     }
@@ -97,6 +100,9 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
                     StoredMapper.name(result.getService()),
                     StoredMapper.key(result.getInstance()),
                     result.getFailing());
+            response.onCompleted();
+        } else if (question.hasMembers()) {
+            response.onNext(agreement.answer(question.getMembers()));
             response.onCompleted();
         } else if (question.hasOperatorCall()) {
             answerInParts(questions.answer(question.getOperatorCall()), response);

@@ -10,6 +10,7 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
+import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.durable.LogPeers;
@@ -29,23 +30,19 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
      */
     private static final long STATUS_TIMEOUT_MS = 10_000;
 
-    private volatile MemberList members;
+    private final KnownMembers known;
     private final MemberCalls calls;
     private volatile @Nullable Handler handler;
     private volatile BooleanSupplier hasLog = () -> false;
     private volatile Runnable opening = () -> {};
 
-    public LogMembers(MemberList members, MemberCalls calls) {
-        this.members = members;
+    public LogMembers(KnownMembers known, MemberCalls calls) {
+        this.known = known;
         this.calls = calls;
     }
 
     public MemberList list() {
-        return members;
-    }
-
-    public void update(MemberList next) {
-        members = next;
+        return known.present().members();
     }
 
     /**
@@ -61,17 +58,32 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     @Override
     public String self() {
-        return members.self().name();
+        return list().self().name();
     }
 
     @Override
     public List<String> others() {
-        return members.others().stream().map(Member::name).toList();
+        return list().others().stream().map(Member::name).toList();
     }
 
     @Override
     public int size() {
-        return members.size();
+        return list().size();
+    }
+
+    @Override
+    public boolean keepsCopy(String server) {
+        return known.keepsCopy(server);
+    }
+
+    @Override
+    public boolean areInLog() {
+        return known.present().isInLog();
+    }
+
+    @Override
+    public void onLogId(String id) {
+        known.onLogId(id);
     }
 
     @Override
@@ -98,7 +110,7 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
         LogCall question = LogCall.newBuilder()
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
-        return calls.ask(calls.all().keySet(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
+        return calls.ask(others(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
                 .thenApply(answers ->
                         answers.values().stream().map(LogAnswer::getStatus).toList());
     }

@@ -53,7 +53,7 @@ public final class MemberCalls {
                 : call.apply(transport);
     }
 
-    /** The same for any server that has a copy of the Raft log. It may have no replication stream. */
+    /** The same for a server that may have no replication stream, such as a new or a former member. */
     <A> CompletableFuture<A> reach(String server, Function<GrpcTransport, CompletableFuture<A>> call) {
         GrpcTransport present = transports.get(server);
         if (!isClosed && (present == null || present.isClosed())) {
@@ -65,7 +65,12 @@ public final class MemberCalls {
     /** Asks several members at once. Never fails. */
     <Q, A> CompletableFuture<Answers<A>> ask(
             Collection<String> members, MethodDescriptor<Q, A> method, Q question, long timeoutMs) {
-        return gather(members, List.of(), member -> ask(member, method, question, timeoutMs));
+        return gather(
+                members,
+                List.of(),
+                member -> reach(
+                        member,
+                        transport -> transport.call(method, question, timeoutMs).thenApply(parts -> parts.get(0))));
     }
 
     /** Asks all other members; those that are not connected count as silent at once. Never fails. */

@@ -362,6 +362,7 @@ final class Link {
         isLeaving = isNowLeaving;
         if (isLeaving) {
             context.access().authenticator().refuseTokensOf(member.name());
+            firstCopy.complete(false);
         } else {
             context.access()
                     .authenticator()

@@ -254,6 +254,15 @@ public final class Membership {
         return copied;
     }
 
+    /** The same, and for the members that this server has learned of since its start. Any thread. */
+    public CompletableFuture<Void> copiedFromAll() {
+        return copied.thenComposeAsync(
+                        first -> CompletableFuture.allOf(
+                                links.present().stream().map(Link::firstCopy).toArray(CompletableFuture<?>[]::new)),
+                        loop::execute)
+                .thenCompose(all -> registry.whenPublished());
+    }
+
     /** Begins the rising clock at the time of day that the connected members confirm. Any thread. */
     public CompletableFuture<Void> beginClock() {
         return CompletableFuture.runAsync(

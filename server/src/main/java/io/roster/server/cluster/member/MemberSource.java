@@ -13,12 +13,27 @@ public interface MemberSource {
     /** Whether some members may be missing when the server starts, and follow later. */
     boolean isDelayed();
 
+    /** Whether it is a file, which a change of members rewrites. */
+    default boolean isFile() {
+        return !isFixed() && !isDelayed();
+    }
+
     /**
      * Reads the present members. May wait for the network.
      *
      * @throws IOException if they cannot be read, or if this server is not among them
      */
     MemberList read() throws IOException;
+
+    /** The same for a running server, which need not be among them any more. */
+    MemberList read(Member self) throws IOException;
+
+    /**
+     * Does nothing if {@link #change} can work.
+     *
+     * @throws IOException if this source cannot be changed
+     */
+    void checkChangeable() throws IOException;
 
     /**
      * Adds a member or removes it. Does nothing if that was done before.

@@ -83,7 +83,7 @@ public final class MemberWatcher implements AutoCloseable {
     /** Reads the members now, because they have changed. Called on {@link #thread}. */
     public void read() {
         try {
-            MemberList next = source.read();
+            MemberList next = source.read(present.self());
             problem = null;
             if (!next.equals(present)) {
                 present = next;
@@ -92,7 +92,7 @@ public final class MemberWatcher implements AutoCloseable {
         } catch (IOException | RuntimeException unusable) {
             if (!String.valueOf(unusable.getMessage()).equals(problem)) {
                 problem = String.valueOf(unusable.getMessage());
-                log.warn("the members stay as they were: {}", problem);
+                log.warn("the list of members stays as it was: {}", problem);
             }
         }
     }

@@ -3,16 +3,24 @@
 package io.roster.server.cluster.member;
 
 import io.roster.server.config.ReadIndex;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The servers of the cluster, and what operators can change about them. Thread: any; does not block. */
 public interface Members {
 
     /** A server without a cluster. */
     Members NONE = new Members() {};
+
+    /** What happens to a member. */
+    enum Change {
+        ADD,
+        REMOVE
+    }
 
     /** The time of day in milliseconds since 1970: that of the other servers, if the clock of this one is far from theirs. */
     default long wallClockMs() {
@@ -70,12 +78,29 @@ public interface Members {
         return noCluster();
     }
 
-    /**
-     * Adds an address to the files with the members, or removes it. Completes with the servers whose files could not be changed;
-     * fails with a RegistryException if this server's own file could not.
-     */
-    default CompletableFuture<List<String>> change(String member, boolean isAdded) {
+    /** Adds a member or removes it. Fails with a RegistryException if the change is rejected. */
+    default CompletableFuture<MemberEffect> change(String member, Change change) {
         return noCluster();
+    }
+
+    /** A dry run of {@link #change}. */
+    default CompletableFuture<MemberEffect> check(String member, Change change) {
+        return noCluster();
+    }
+
+    /** Whether {@link #change} can work: the members are in the Raft log or in a file. */
+    default boolean areChangeable() {
+        return false;
+    }
+
+    /** Whether this server was removed from its cluster. */
+    default boolean isRemoved() {
+        return false;
+    }
+
+    /** What is wrong with this server's list of members. */
+    default Stream<Problem> problems() {
+        return Stream.empty();
     }
 
     private static <T> CompletableFuture<T> noCluster() {

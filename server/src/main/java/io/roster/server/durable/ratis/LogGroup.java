@@ -157,7 +157,7 @@ final class LogGroup {
     @Nullable
     String shortage() {
         int members = peers.size();
-        if (members == 1) {
+        if (members == 1 || peers.areInLog()) {
             return null;
         }
         Copies present = present();
@@ -231,7 +231,7 @@ final class LogGroup {
         statuses.put(peers.self(), own);
         String name = leader();
         LogStatus leader = name == null ? null : statuses.get(name);
-        if (leader == null || leader.getCommitted() <= 0 || !isShared()) {
+        if (leader == null || leader.getCommitted() <= 0 || !(peers.areInLog() || isShared())) {
             return -1;
         }
         Collection<RaftPeer> voters = present().voters();

@@ -40,6 +40,7 @@ final class LogIdentity implements LogPeers {
         this.peers = peers;
         this.use = use;
         this.id = use.logId();
+        peers.onLogId(id);
     }
 
     /** Which other log the other members had at the last comparison; empty if they had the same. */
@@ -114,6 +115,7 @@ final class LogIdentity implements LogPeers {
     private void set(String next) throws IOException {
         use.setLogId(next);
         id = next;
+        peers.onLogId(next);
         log.info("the durable log in {} has the id {} now", use.directory(), next);
     }
 
@@ -214,6 +216,11 @@ final class LogIdentity implements LogPeers {
     @Override
     public boolean keepsCopy(String server) {
         return peers.keepsCopy(server);
+    }
+
+    @Override
+    public boolean areInLog() {
+        return peers.areInLog();
     }
 
     @Override

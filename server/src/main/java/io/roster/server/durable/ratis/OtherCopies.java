@@ -70,6 +70,10 @@ final class OtherCopies {
 
     /** Asks the other members. Returns at once. */
     void ask() {
+        if (peers.size() == 1) {
+            // A server that is added later must not hold up writes until it runs.
+            noteCommonVersion();
+        }
         LogCall question = LogCall.newBuilder()
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
@@ -101,7 +105,7 @@ final class OtherCopies {
         int lowest = peers.others().stream()
                 .map(statuses::get)
                 .mapToInt(status -> status == null ? 0 : status.getVersion())
-                .reduce(Integer.MAX_VALUE, Math::min);
+                .reduce(VersionTable.KNOWN.newest(), Math::min);
         // Another member may have seen all of them at once before one went down.
         lowest = statuses.values().stream()
                 .mapToInt(LogStatus::getCommonVersion)

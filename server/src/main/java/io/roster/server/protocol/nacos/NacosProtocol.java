@@ -46,6 +46,11 @@ public record NacosProtocol(NacosServices grpc, NacosHttpApi http) implements Pr
     }
 
     @Override
+    public void dismiss() {
+        grpc.dismiss();
+    }
+
+    @Override
     public void beforeDrain() {
         grpc.reset(0);
     }

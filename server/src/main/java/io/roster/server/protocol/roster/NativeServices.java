@@ -28,6 +28,9 @@ public final class NativeServices implements Protocol {
 
     private static final Logger log = LoggerFactory.getLogger(NativeServices.class);
 
+    /** The other members must accept them within a second. */
+    private static final int DISMISSED_AT_ONCE = 1_000;
+
     private final RosterContext context;
     private final int maxMessageBytes;
 
@@ -129,6 +132,15 @@ public final class NativeServices implements Protocol {
         if (asked > 0) {
             log.info("asked {} clients to connect to other servers of the cluster, which have fewer", asked);
         }
+    }
+
+    @Override
+    public void dismiss() {
+        GoAway reason = GoAway.newBuilder()
+                .setReason(GoAway.Reason.REASON_SHUTDOWN)
+                .setMessage("the server was removed from its cluster")
+                .build();
+        context.streams().dismiss(reason, DISMISSED_AT_ONCE);
     }
 
     @Override

@@ -42,6 +42,11 @@ public final class XdsServices implements Protocol {
         return List.of(new ProtectedService(service, Permission.READ_ANY));
     }
 
+    @Override
+    public void dismiss() {
+        context.streams().forEach(stream -> stream.end("the server was removed from its cluster"));
+    }
+
     /** Ends all streams: the clients connect to another server. */
     @Override
     public void beforeDrain() {

@@ -11,6 +11,7 @@ import io.roster.server.cli.CommandProcess;
 import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.cli.client.OptionWalk.Run;
 import io.roster.server.config.secret.SecretKeys;
+import io.roster.server.fixture.Ports;
 import io.roster.server.security.ApiToken;
 import io.roster.server.security.UsersText;
 import io.roster.server.settings.Setting;
@@ -81,7 +82,12 @@ class OptionsTest {
                 .token(token, "admin", "operate * +secrets")
                 .issuer("corp", folder.resolve("corp.json"))
                 .in(folder.resolve("users.json"));
+        // A cluster of one, so that members can be added.
+        int clusterPort = Ports.free();
+        Path members = Files.writeString(folder.resolve("members"), "127.0.0.1:" + clusterPort);
         server = server("here")
+                .set(Setting.CLUSTER_PORT, clusterPort)
+                .set(Setting.CLUSTER_MEMBERS, "file:" + members)
                 .set(Setting.USERS, users)
                 .set(Setting.SECRET_KEYS, Files.writeString(folder.resolve("keys"), SecretKeys.newKey()))
                 .set(Setting.SELF_PRESERVATION_WINDOW, HOUR_MS)

@@ -108,6 +108,11 @@ public final class NacosServices {
         context.keepAlives().values().forEach(sessions -> sessions.reset(withinMs));
     }
 
+    /** Asks all clients to connect to another server. This one goes on checking those that stay. */
+    public void dismiss() {
+        context.keepAlives().values().forEach(SessionKeepAlive::dismiss);
+    }
+
     /** See {@link ClientMover#move}. */
     public void move(Set<String> clients, @Nullable HostAndPort server) {
         context.keepAlives().values().forEach(sessions -> sessions.move(clients, server));

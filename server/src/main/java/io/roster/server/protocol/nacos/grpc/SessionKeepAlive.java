@@ -74,6 +74,12 @@ final class SessionKeepAlive {
                 () -> {}));
     }
 
+    /** This server was removed from its cluster. Any thread. */
+    void dismiss() {
+        loop.execute(
+                () -> loop.forEachInSlices(new ArrayList<>(sessions).iterator(), SLICE, NacosSession::reset, () -> {}));
+    }
+
     /** Permissions have changed. Any thread. */
     void reauthorize() {
         loop.execute(() -> new ArrayList<>(sessions).forEach(NacosSession::reauthorize));

@@ -26,6 +26,11 @@ public final class OpenStreams {
             return false;
         }
 
+        /** Whether its client can be asked to leave. Other streams can only be ended. */
+        default boolean canMove() {
+            return false;
+        }
+
         /** The servers of the cluster to which the client can connect have changed. */
         default void announce() {}
 
@@ -78,6 +83,12 @@ public final class OpenStreams {
 
     public void goAway(GoAway reason) {
         open.forEach(stream -> stream.goAway(reason));
+    }
+
+    /** Ends the watches, and asks some of the other streams to leave. */
+    public void dismiss(GoAway reason, int most) {
+        open.stream().filter(stream -> !stream.canMove()).forEach(stream -> stream.goAway(reason));
+        var unused = askToLeave(reason, most);
     }
 
     /** Asks some streams to leave; returns how many were asked. */

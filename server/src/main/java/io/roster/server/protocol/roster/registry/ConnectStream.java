@@ -264,6 +264,11 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     }
 
     @Override
+    public boolean canMove() {
+        return true;
+    }
+
+    @Override
     public boolean askToLeave(GoAway reason) {
         if (!isAskedToLeave.compareAndSet(false, true)) {
             return false;

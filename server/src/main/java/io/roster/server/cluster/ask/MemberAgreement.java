@@ -1,0 +1,247 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.ask;
+
+import io.roster.proto.cluster.v1.Answer;
+import io.roster.proto.cluster.v1.ClusterGrpc;
+import io.roster.proto.cluster.v1.MembersReport;
+import io.roster.proto.cluster.v1.Question;
+import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.cluster.copy.Majority;
+import io.roster.server.cluster.copy.Membership;
+import io.roster.server.cluster.member.AgreedMembers;
+import io.roster.server.cluster.member.KnownMembers;
+import io.roster.server.cluster.member.Member;
+import io.roster.server.cluster.member.MemberList;
+import io.roster.server.durable.ClusterFeature;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.Voters;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Problem;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the servers agreed on the members. Each second, a server exchanges reports with its peers, and the Raft leader
+ * writes what their lists have changed. Thread: any, except that the methods that wait run on {@link #thread}.
+ */
+public final class MemberAgreement implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(MemberAgreement.class);
+
+    private static final long PERIOD_MS = 1_000;
+    private static final long TIMEOUT_MS = 1_000;
+
+    private final KnownMembers known;
+    private final Membership membership;
+    private final MemberCalls calls;
+    private final EventLoop loop;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("roster-member-changes"));
+
+    /** Null if this server keeps no durable data. Written once, before the start. */
+    private volatile @Nullable DurableStore durable;
+
+    private volatile boolean isStarted;
+
+    /** Why the list of the majority does not take effect; empty if it does. Written by the thread. */
+    private volatile String rejection = "";
+
+    /** What the replication streams were last told. Confined to the loop. */
+    private MemberList connectedTo;
+
+    public MemberAgreement(KnownMembers known, Membership membership, MemberCalls calls, EventLoop loop) {
+        this.known = known;
+        this.membership = membership;
+        this.calls = calls;
+        this.loop = loop;
+        this.connectedTo = known.present().peers();
+    }
+
+    /** Called before the log is opened. */
+    public void use(DurableStore store) {
+        durable = store;
+        known.use(store::members, store::hasLog);
+    }
+
+    /** Called when the replication streams have started. */
+    public void start() {
+        isStarted = true;
+        var unused = thread.scheduleWithFixedDelay(this::round, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** This server's own list has changed. */
+    public void onList(MemberList next) {
+        known.onList(next);
+        refresh();
+    }
+
+    /** Completes when the replication streams follow the members that this server has applied by now. */
+    public CompletableFuture<Void> whenConnecting() {
+        known.refresh();
+        return CompletableFuture.runAsync(this::connect, loop::execute);
+    }
+
+    public KnownMembers known() {
+        return known;
+    }
+
+    public Stream<Problem> problems() {
+        String difference = known.difference();
+        String rejected = rejection.isEmpty() ? "" : "the list of the majority is not in effect: " + rejection;
+        return Problem.Kind.MEMBER_LIST.because(rejected.isEmpty() ? difference : rejected);
+    }
+
+    /** Answers the report of another server. */
+    Answer answer(MembersReport report) {
+        known.onQuestion(report);
+        refresh();
+        return Answer.newBuilder().setMembers(report()).build();
+    }
+
+    Executor thread() {
+        return thread;
+    }
+
+    /** The store, if this server or another member has a Raft log; otherwise null. */
+    @Nullable
+    DurableStore storeWithLog() {
+        DurableStore store = durable;
+        return store != null
+                        && (known.present().isInLog()
+                                || store.hasLog()
+                                || membership.view().isLogElsewhere())
+                ? store
+                : null;
+    }
+
+    /** Exchanges reports with all peers. Returns their answers and this server's own report, by their names. */
+    Map<String, MembersReport> exchange() {
+        MemberList peers = refresh().peers();
+        List<String> others = peers.others().stream().map(Member::name).toList();
+        Question question = Question.newBuilder().setMembers(report()).build();
+        Map<String, MembersReport> reports =
+                new TreeMap<>(calls.ask(others, ClusterGrpc.getAskMethod(), question, TIMEOUT_MS)
+                        .join()
+                        .map((server, answer) -> answer.getMembers())
+                        .byServer());
+        known.onAnswers(reports);
+        refresh();
+        reports.put(peers.self().name(), question.getMembers());
+        return reports;
+    }
+
+    /** Writes what the lists have changed. Of two servers that do so at once, one fails with ABORTED. */
+    void applyLists(DurableStore store) {
+        // Read first: a command that comes after the reports must not be undone by them.
+        AgreedMembers present = AgreedMembers.of(store.members());
+        Map<String, Set<String>> lists = KnownMembers.listsIn(exchange());
+        String rejected = "";
+        if (store.supports(ClusterFeature.MEMBERS_IN_LOG) && present.hasNews(lists)) {
+            // A new log is not confirmed before a majority has joined it.
+            store.confirmCurrent().join();
+            Voters voters = store.voters().join();
+            AgreedMembers next = present.after(lists, voters.all());
+            RegistryException unsafe = next.equals(present) ? null : whyUnsafe(next.members(), voters);
+            if (unsafe != null) {
+                rejected = unsafe.text();
+            } else if (!next.equals(present)) {
+                write(store, next);
+            }
+        }
+        if (!rejected.isEmpty() && !rejected.equals(rejection)) {
+            log.warn("the list of the majority is not in effect: {}", rejected);
+        }
+        rejection = rejected;
+    }
+
+    /** Why the cluster must not have these members; null if it may. Commands and lists pass the same check. */
+    static @Nullable RegistryException whyUnsafe(Set<String> members, Voters present) {
+        Voters staying = present.only(members::contains);
+        if (members.size() > MemberList.MAX) {
+            return RegistryException.precondition(ErrorText.TOO_MANY_MEMBERS.of(MemberList.MAX));
+        } else if (staying.all().isEmpty()) {
+            return RegistryException.precondition(ErrorText.NO_VOTER_LEFT.of());
+        }
+        return staying.hasQuorum()
+                ? null
+                : RegistryException.precondition(ErrorText.QUORUM_AT_RISK.of(
+                        staying.connectedCount(), staying.all().size(), String.join(", ", staying.disconnected())));
+    }
+
+    void write(DurableStore store, AgreedMembers next) {
+        var unused = store.submit(StoredCommand.newBuilder().setSetMembers(next.storedAsNext()))
+                .join();
+        refresh();
+    }
+
+    private void round() {
+        try {
+            DurableStore store = durable;
+            if (store != null
+                    && store.view()
+                            .leader()
+                            .equals(known.present().members().self().name())) {
+                applyLists(store);
+            } else {
+                rejection = "";
+                exchange();
+            }
+        } catch (RuntimeException failure) {
+            Throwable cause = Futures.cause(failure);
+            if (cause instanceof RegistryException || cause instanceof IOException) {
+                log.debug("the lists of members are compared again: {}", cause.getMessage());
+            } else if (!thread.isShutdown()) {
+                log.error("the lists of members could not be compared", cause);
+            }
+        }
+    }
+
+    private MembersReport report() {
+        DurableStore store = durable;
+        return known.report(membership.view().connected())
+                .addAllVoters(store == null ? List.of() : store.view().voters())
+                .build();
+    }
+
+    private KnownMembers.Present refresh() {
+        KnownMembers.Present present = known.refresh();
+        if (isStarted) {
+            loop.execute(this::connect);
+        }
+        return present;
+    }
+
+    private void connect() {
+        MemberList peers = known.present().peers();
+        boolean isSame = peers.names().equals(connectedTo.names()) && peers.size() == connectedTo.size();
+        if (!isSame) {
+            connectedTo = peers;
+            log.info("the members are {}", peers.names().stream().sorted().toList());
+            Majority.warnIfEven(peers.size());
+            membership.update(peers);
+        }
+    }
+
+    @Override
+    public void close() {
+        isStarted = false;
+        thread.shutdownNow();
+    }
+}
