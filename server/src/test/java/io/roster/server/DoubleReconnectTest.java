@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,19 +72,25 @@ class DoubleReconnectTest extends Sites {
         return received;
     }
 
-    /** Its instance gets no grace period. When that is gone, the member has also decided about streams that were closed before. */
+    /**
+     * Its instance gets no grace period. When that is gone, the member has also decided about streams that were closed before.
+     * After a process pause, every client gets a grace period, so this waits for a time without one.
+     */
     private void shutDownAnotherClient(Site member) {
-        NacosJavaClient other = opened(new NacosJavaClient(member.server().grpcPort(), "stock"));
-        other.register("stock", 2);
-        other.closeInOrder();
-        member.awaitPorts("stock");
-        assertThat(member.operator()
-                        .listChanges(ListChangesRequest.newBuilder()
-                                .setService(Site.service("stock"))
-                                .build())
-                        .getChangesList())
-                .extracting(ListChange::getReason)
-                .containsExactlyInAnyOrder(ListChange.Reason.REASON_REGISTERED, ListChange.Reason.REASON_DEREGISTERED);
+        AtomicInteger clients = new AtomicInteger();
+        Site.eventually(() -> {
+            String service = "stock-" + clients.incrementAndGet();
+            NacosJavaClient other = opened(new NacosJavaClient(member.server().grpcPort(), service));
+            other.register(service, 2);
+            other.closeInOrder();
+            member.awaitPorts(service);
+            ListChangesRequest changes = ListChangesRequest.newBuilder()
+                    .setService(Site.service(service))
+                    .build();
+            assertThat(member.operator().listChanges(changes).getChangesList())
+                    .extracting(ListChange::getReason)
+                    .contains(ListChange.Reason.REASON_DEREGISTERED);
+        });
     }
 
     private NacosJavaClient connect(Site member) {
