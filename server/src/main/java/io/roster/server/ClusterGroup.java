@@ -55,7 +55,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,11 +166,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     /** Called before any data is opened, so that a rejected server can still be started with release 0.4. */
     void checkReleases() throws IOException {
-        Threads.await(
-                CompletableFuture.allOf(calls.all().values().stream()
-                        .map(GrpcTransport::askVersion)
-                        .toArray(CompletableFuture<?>[]::new)),
-                "asking the members for their versions");
+        Threads.await(port.askVersions(List.copyOf(calls.all().values()), logMembers.size()), "asking for versions");
         port.checkReleases(logMembers.size());
     }
 

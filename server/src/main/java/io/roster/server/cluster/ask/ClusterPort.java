@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.durable.CommandLog;
+import io.roster.server.outcome.Futures;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
@@ -16,6 +17,7 @@ import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,22 @@ public final class ClusterPort {
         }
         server = builder.build().start();
         addresses.onBound(bind.getAddress(), startMs);
+    }
+
+    /** Asks members for their versions. Completes when {@link #checkReleases} has all the answers that it can need. */
+    public CompletableFuture<?> askVersions(List<GrpcTransport> members, int size) {
+        CompletableFuture<Void> known = new CompletableFuture<>();
+        Runnable hasEnded = Futures.afterCalls(members.size() + 1, () -> known.complete(null));
+        for (GrpcTransport member : members) {
+            var unused = member.askVersion().thenRun(() -> {
+                if (releases.hasUpgradedMajority(size)) {
+                    known.complete(null);
+                }
+                hasEnded.run();
+            });
+        }
+        hasEnded.run();
+        return known;
     }
 
     /** See {@link ReleaseCheck#checkStart}. It uses what the members have answered until now. */

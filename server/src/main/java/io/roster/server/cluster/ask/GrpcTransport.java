@@ -59,8 +59,8 @@ public final class GrpcTransport implements MemberTransport {
     /** The time between two attempts to open a {@link LogCallStream}. */
     private static final long STREAM_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a member may take to report its format version. A frozen one delays a start by this time. */
-    private static final long VERSION_TIMEOUT_MS = 3_000;
+    /** How long a member may take to report its format version. The first call on a busy machine needs seconds. */
+    private static final long VERSION_TIMEOUT_MS = 10_000;
 
     private static final LogCall STATUS = LogCall.newBuilder()
             .setStatus(LogStatusRequest.getDefaultInstance())
@@ -160,7 +160,7 @@ public final class GrpcTransport implements MemberTransport {
     }
 
     /** Completes when the {@link ReleaseCheck} knows the member's format version, or the member has not told it. Never fails. */
-    public CompletableFuture<?> askVersion() {
+    CompletableFuture<?> askVersion() {
         return callLog(STATUS, VERSION_TIMEOUT_MS).handle((answer, failure) -> member);
     }
 
@@ -180,6 +180,13 @@ public final class GrpcTransport implements MemberTransport {
 
     /** Makes a call of the durable log. The frequent ones share a stream as soon as there is one. */
     CompletableFuture<LogAnswer> callLog(LogCall call, long timeoutMs) {
+        // A member that has just started must not get entries that its release cannot apply.
+        return call.hasStatus() || releases.isKnown(member.name())
+                ? sendToLog(call, timeoutMs)
+                : sendToLog(STATUS, timeoutMs).thenCompose(accepted -> sendToLog(call, timeoutMs));
+    }
+
+    private CompletableFuture<LogAnswer> sendToLog(LogCall call, long timeoutMs) {
         boolean isFrequent = call.hasAppend() || call.hasWrite();
         CompletableFuture<LogAnswer> answer =
                 isFrequent && !releases.isRejected(member.name()) ? logCalls().call(call, timeoutMs) : null;

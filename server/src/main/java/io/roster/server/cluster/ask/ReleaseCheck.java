@@ -44,8 +44,23 @@ final class ReleaseCheck implements ServerInterceptor {
         }
     }
 
+    boolean isKnown(String member) {
+        return versions.containsKey(member);
+    }
+
     boolean isRejected(String member) {
         return versions.getOrDefault(member, VersionTable.OLDEST_MEMBER) < VersionTable.OLDEST_MEMBER;
+    }
+
+    /** Whether this server and the members that are known to be upgraded are a majority of so many. */
+    boolean hasUpgradedMajority(int size) {
+        return versions.size() - notUpgraded() + 1 > size / 2;
+    }
+
+    private long notUpgraded() {
+        return versions.values().stream()
+                .filter(version -> version < VersionTable.KNOWN.newest())
+                .count();
     }
 
     /**
@@ -57,10 +72,7 @@ final class ReleaseCheck implements ServerInterceptor {
     void checkStart(int size) throws IOException {
         Optional<String> old =
                 versions.keySet().stream().filter(this::isRejected).findFirst();
-        long notUpgraded = versions.values().stream()
-                .filter(version -> version < VersionTable.KNOWN.newest())
-                .count();
-        if (old.isPresent() && size - notUpgraded <= size / 2) {
+        if (old.isPresent() && size - notUpgraded() <= size / 2) {
             throw new IOException(OldRelease.rejection(old.get()));
         }
     }
