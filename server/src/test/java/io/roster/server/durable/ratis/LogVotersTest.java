@@ -5,11 +5,14 @@ package io.roster.server.durable.ratis;
 import static io.roster.server.durable.ratis.ConnectedLogs.append;
 import static io.roster.server.fixture.Eventually.eventually;
 
+import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.ratis.ConnectedLogs.Member;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,11 +122,8 @@ class LogVotersTest {
         Member listener = listener();
         append(listener, "a");
         listener.reopen();
-        Member leaving = voter(false);
-        long committed = voter(true).log().view().committed();
-        eventually(() -> listener.log().view().applied() >= committed);
-        // It answers, but receives no more entries.
-        logs.use((from, to, call, deliver) -> to == listener && call.hasAppend()
+        Member leaving = voter(true);
+        logs.use((from, to, call, deliver) -> to == listener && makesVoter(call, listener)
                 ? CompletableFuture.failedFuture(new IOException("lost"))
                 : deliver.apply(call));
         leave(leaving);
@@ -134,5 +134,15 @@ class LogVotersTest {
         logs.reconnect();
         awaitVote(listener, leaving);
         checkVote(listener);
+    }
+
+    private static boolean makesVoter(LogCall call, Member member) {
+        try {
+            return AppendEntriesRequestProto.parseFrom(call.getAppend().toByteArray()).getEntriesList().stream()
+                    .flatMap(entry -> entry.getConfigurationEntry().getPeersList().stream())
+                    .anyMatch(peer -> peer.getAddress().equals(member.self()));
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
     }
 }
