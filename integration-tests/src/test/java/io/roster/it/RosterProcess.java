@@ -77,6 +77,9 @@ public final class RosterProcess extends TestServer {
         if (environment.containsKey(DISK_BYTES)) {
             command.addAll(List.of("unshare", "-rm", "sh", "-c", SMALL_DISK + " && exec \"$@\"", "sh"));
         }
+        if (environment.containsKey(DiskImage.VARIABLE)) {
+            command.addAll(DiskImage.MOUNTING);
+        }
         String jar = environment.getOrDefault(SERVER_JAR, ServerProgram.JAR.toString());
         command.addAll(List.of(ServerProcess.java(), "-Xmx256m"));
         command.addAll(ServerProgram.quickStart(jar));
