@@ -21,7 +21,7 @@ public record ReturningListeners(ConfigStore store, ReadIndex readIndex) {
      * Whether a client that names its content by a digest must read it again. A digest has no order: even one of an old
      * version may belong to a rollback that this server has missed. So the server must be current first.
      *
-     * @param md5 empty if it has none
+     * @param md5 empty if it has none, which may be the result of a deletion that this server has missed
      * @param mark the moment at which the client has named the digest
      * @param compareAgain runs on any thread if the result was false only because this server was not current yet
      */
@@ -29,7 +29,7 @@ public record ReturningListeners(ConfigStore store, ReadIndex readIndex) {
         if (wanted.md5().equals(md5) || (wanted.entry() == null && !isAbsenceRemoval())) {
             return false;
         }
-        if (md5.isEmpty() || readIndex.isCurrentAt(mark)) {
+        if (readIndex.isCurrentAt(mark)) {
             return true;
         }
         var unused = readIndex.whenCurrent().thenRun(compareAgain);
