@@ -108,7 +108,8 @@ class WrongClockTest extends Sites {
 
         assertThat(here.contents("app")).contains("ours");
         if (days > 0) {
-            here.roster("migrate", "undo", "--since=1h");
+            // The source shows the content a moment before Roster records its write. Until then, undo changes nothing.
+            eventually(() -> here.roster("migrate", "undo", "--since=1h"));
             List.of(here, there).forEach(site -> site.awaitContent("app", "theirs"));
         }
         there.publish("app", "next");
