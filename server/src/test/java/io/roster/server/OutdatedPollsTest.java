@@ -53,6 +53,7 @@ class OutdatedPollsTest extends Sites {
         Path users = new UsersText()
                 .user("ann", "operate * +secrets")
                 .user("bob", "write *")
+                .user("cy", "read *", "write other")
                 .token(operator, "operator", "operate *")
                 .in(folder.resolve("users.json"));
         settings = Map.of(
@@ -69,12 +70,14 @@ class OutdatedPollsTest extends Sites {
     }
 
     @Test
-    void heartbeatsKeepOnlyTheUsersOwnInstancesUntilItIsRevoked() throws IOException {
+    void heartbeatsOnlyKeepInstancesUntilTheUserIsRevoked() throws IOException {
         Site site = site("data", settings).as(operator);
         String ann = logIn(site, "ann");
         register(site, ann, "1");
         register(site, ann, "2&healthy=false");
-        register(site, logIn(site, "bob"), "3");
+        // Another user takes over the address of the first instance.
+        assertThat(send(site, logIn(site, "bob"), "POST /v1/ns/instance?serviceName=bobs&ip=127.0.0.9&port=1"))
+                .startsWith(OK);
         List<Instance> before = site.list("orders");
         changePassword(site);
 
@@ -84,10 +87,8 @@ class OutdatedPollsTest extends Sites {
         assertThat(send(site, ann, "POST /v3/client/ns/instance?heartBeat=true&" + INSTANCE + 1))
                 .contains("\"data\":\"ok\"");
         for (String other : List.of(
-                BEAT + 3,
                 BEAT + 4,
                 BEAT + "unreadable",
-                fullBeat(3),
                 fullBeat(4),
                 "POST /v1/ns/instance?" + INSTANCE + 1,
                 "POST /v3/client/ns/instance?" + INSTANCE + 1,
@@ -113,10 +114,16 @@ class OutdatedPollsTest extends Sites {
 
         assertThat(send(site, ann, BEAT + 1)).contains(RECORDED);
         assertThat(send(site, ann, fullBeat(2))).startsWith(REJECTED);
-        assertThat(send(site, logIn(site, "bob"), BEAT + 1))
-                .as("the owner is not stored, and an outdated login does not become it")
-                .contains(RECORDED);
-        assertThat(send(site, ann, BEAT + 1)).startsWith(REJECTED);
+    }
+
+    @Test
+    void heartbeatsStillNeedThePermissionForTheService() throws IOException {
+        Site site = site("data", settings).as(operator);
+        String reader = logIn(site, "cy");
+        register(site, logIn(site, "bob"), "1");
+        changePassword(site, "cy");
+
+        assertThat(send(site, reader, BEAT + 1)).startsWith(REJECTED);
     }
 
     @Test
@@ -126,8 +133,7 @@ class OutdatedPollsTest extends Sites {
         Site other = members.get(1).as(operator);
         String ann = logIn(home, "ann");
         register(home, ann, "1");
-        register(home, logIn(home, "bob"), "2");
-        other.awaitPorts("orders", 1, 2);
+        other.awaitPorts("orders", 1);
 
         changePassword(home);
         Site.eventually(() -> assertThat(send(other, ann, "GET /v1/ns/instance/list?serviceName=orders"))
@@ -244,9 +250,13 @@ class OutdatedPollsTest extends Sites {
     }
 
     private static void changePassword(Site site) {
+        changePassword(site, "ann");
+    }
+
+    private static void changePassword(Site site, String user) {
         AuthGrpc.newBlockingStub(site.configs().getChannel())
                 .changePassword(ChangePasswordRequest.newBuilder()
-                        .setUser("ann")
+                        .setUser(user)
                         .setOldPassword("secret")
                         .setNewPassword("other")
                         .build());

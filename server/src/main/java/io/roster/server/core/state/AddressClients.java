@@ -58,16 +58,6 @@ public final class AddressClients {
             return true;
         }
         clients.usages().identify(client, principal);
-        return isOf(client, principal);
-    }
-
-    /** Like {@link #mayRenew}, but the principal does not become the owner of a restored client, which has none. */
-    public static boolean isOf(ClientManager clients, ClaimKey claim, String principal) {
-        Client client = clients.find(claim.clientId());
-        return client != null && isOf(client, principal);
-    }
-
-    private static boolean isOf(Client client, String principal) {
         String owner = client.principal();
         return owner.isEmpty() || owner.equals(principal);
     }

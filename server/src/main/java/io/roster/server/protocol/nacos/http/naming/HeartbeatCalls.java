@@ -99,15 +99,18 @@ final class HeartbeatCalls extends NacosCalls {
         });
     }
 
-    /** Whether a heartbeat names an instance that its caller may keep alive. */
-    boolean isOfOwnInstance(Exchange exchange) {
+    /**
+     * Whether a heartbeat names an instance that has a lease. Its user is not compared: only the address has one, and that
+     * is whoever has registered any service there last.
+     */
+    boolean isOfLeasedInstance(Exchange exchange) {
         Parameters parameters = exchange.parameters();
         ServiceName service = reader.service(parameters);
         String json = parameters.find(BEAT);
         InstanceKey given = json == null || json.equals(NacosDecoder.NULL)
                 ? reader.key(parameters)
                 : reader.instance(parameters, read(json)).key();
-        return ownRegistration(exchange, service, claim(exchange, service, given)) != null;
+        return registration(service, claim(exchange, service, given)) != null;
     }
 
     private ClaimKey claim(Exchange exchange, ServiceName service, InstanceKey given) {
@@ -117,10 +120,8 @@ final class HeartbeatCalls extends NacosCalls {
                 .get(0);
     }
 
-    private @Nullable Registration ownRegistration(Exchange exchange, ServiceName service, ClaimKey claim) {
-        return AddressClients.isOf(shared.clients(), claim, exchange.caller().authenticatedName())
-                ? shared.spellings().find(service, claim, InstanceMatch.ADDRESS)
-                : null;
+    private @Nullable Registration registration(ServiceName service, ClaimKey claim) {
+        return shared.spellings().find(service, claim, InstanceMatch.ADDRESS);
     }
 
     /**
@@ -140,7 +141,7 @@ final class HeartbeatCalls extends NacosCalls {
             Consumer<@Nullable Long> answer) {
         ClaimKey claim = claim(exchange, service, given);
         if (access.authenticator().standing(exchange.caller()) != Standing.CURRENT) {
-            Registration kept = ownRegistration(exchange, service, claim);
+            Registration kept = registration(service, claim);
             if (kept == null) {
                 answer.accept(null);
             } else {
@@ -155,7 +156,7 @@ final class HeartbeatCalls extends NacosCalls {
         }
         Registration own = AddressClients.mayRenew(
                         shared.clients(), claim, exchange.caller().authenticatedName())
-                ? shared.spellings().find(service, claim, InstanceMatch.ADDRESS)
+                ? registration(service, claim)
                 : null;
         Instance present = own == null ? null : own.instance();
         Instance full = sent == null || present == null ? sent : inSpellingOf(present, sent);

@@ -69,7 +69,7 @@ public final class NamingRoutes {
                 .post("/instance", WRITE, instances::register)
                 .delete("/instance", WRITE, instances::deregister)
                 .put("/instance/beat", WRITE, heartbeats::heartbeat)
-                .acceptOutdatedLogin("PUT", "/instance/beat", heartbeats::isOfOwnInstance);
+                .acceptOutdatedLogin("PUT", "/instance/beat", heartbeats::isOfLeasedInstance);
         administration(version)
                 .patch("/instance", OPERATE, instances::patch)
                 .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
@@ -135,7 +135,9 @@ public final class NamingRoutes {
         v3.ofShortCalls()
                 .post("/instance", WRITE, this::registerOrHeartbeat)
                 .acceptOutdatedLogin(
-                        "POST", "/instance", exchange -> isHeartbeat(exchange) && heartbeats.isOfOwnInstance(exchange))
+                        "POST",
+                        "/instance",
+                        exchange -> isHeartbeat(exchange) && heartbeats.isOfLeasedInstance(exchange))
                 .delete("/instance", WRITE, instances::deregister);
         v3.get("/instance/list", READ, lists::listBare);
     }
