@@ -16,6 +16,7 @@ export default {
   READ_AS_REPOSITORY: '{0} 被视为代码仓库，而不是分组',
   READ_AS_GROUP: '{0} 被视为分组；如果它是代码仓库，请导入到分组 DEFAULT_GROUP',
   OTHER_NAMESPACE: '转储中的命名空间 {0} 将导入到 {1}',
+  SEVERAL_DATABASES: '转储包含多个数据库的配置；它们会一起导入',
   ASSUMED_COLUMNS: '转储未给出列名，因此按 Nacos 的列顺序读取；有一个 md5 与该顺序相符',
   ASSUMED_MYSQL: '转储的方言不明，因此按 MySQL 读取 {0} 中的反斜杠；若为 PostgreSQL，请在首行添加 SET standard_conforming_strings = on;',
   AND_MORE_CONFIGURATIONS: '{0} 及另外 {1} 个',

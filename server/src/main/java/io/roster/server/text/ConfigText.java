@@ -17,6 +17,7 @@ public enum ConfigText implements Template {
     READ_AS_REPOSITORY("{0} is read as a repository and not as a group"),
     READ_AS_GROUP("{0} is read as a group; if it is a repository, import it into the group DEFAULT_GROUP"),
     OTHER_NAMESPACE("the dump's namespace {0} is imported into {1}"),
+    SEVERAL_DATABASES("the dump has configurations of several databases; they are imported together"),
     ASSUMED_COLUMNS("the dump names no columns, so they are read in the order of Nacos; an md5 fits that order"),
     ASSUMED_MYSQL("the dump does not show its dialect, so the backslashes in {0} are read as MySQL reads them; for"
             + " PostgreSQL, add the first line SET standard_conforming_strings = on;"),

@@ -66,6 +66,9 @@ final class DumpReader {
         if (!source.equals(target.namespace()) && target.sourceNamespace().isEmpty()) {
             warnings.add(ConfigText.OTHER_NAMESPACE.of(Text.shown(source), target.namespace()));
         }
+        if (dump.hasSeveralDatabases()) {
+            warnings.add(ConfigText.SEVERAL_DATABASES.of());
+        }
         if (dump.hasAssumedColumns()) {
             warnings.add(ConfigText.ASSUMED_COLUMNS.of());
         }

@@ -27,6 +27,8 @@ final class DumpRows {
 
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
+    private String database = "";
+    private boolean hasSeveralDatabases;
     private boolean isInPublicSchema;
     private boolean isDoubleQuoted;
     private boolean hasAssumedColumns;
@@ -68,8 +70,22 @@ final class DumpRows {
         return conflict;
     }
 
-    /** Notes that a table gets rows. */
-    void onRows(SqlTokens.Name table) {
+    /** Whether the rows come from more than one database or schema. */
+    boolean hasSeveralDatabases() {
+        return hasSeveralDatabases;
+    }
+
+    /**
+     * Notes that a table gets rows.
+     *
+     * @param usedDatabase counts if the name of the table has none; may be empty
+     */
+    void onRows(SqlTokens.Name table, String usedDatabase) {
+        String named = table.schema().isEmpty() ? usedDatabase : table.schema();
+        if (table.name().equals(TABLE) && !named.isEmpty()) {
+            hasSeveralDatabases |= !database.isEmpty() && !database.equalsIgnoreCase(named);
+            database = named;
+        }
         isInPublicSchema |= table.name().equals(TABLE) && table.schema().equals("public");
         isDoubleQuoted |= table.name().equals(TABLE) && table.isDoubleQuoted();
         if (RELATED.contains(table.name())) {

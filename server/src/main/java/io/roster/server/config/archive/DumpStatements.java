@@ -35,6 +35,9 @@ final class DumpStatements {
     private final Set<String> ids = new HashSet<>();
     private List<String> declaredColumns = List.of();
 
+    /** That of the last statement USE; empty if there was none. */
+    private String database = "";
+
     DumpStatements(SqlTokens tokens, DumpRows dump) {
         this.tokens = tokens;
         this.dump = dump;
@@ -89,6 +92,8 @@ final class DumpStatements {
                 tokens.setEscapes(List.of("off", "false", "no", "0")
                         .contains(tokens.text().toLowerCase(Locale.ROOT)));
             }
+        } else if (tokens.accept("USE")) {
+            database = tokens.text();
         } else if (tokens.accept("sql_mode")) {
             setSqlMode();
         } else {
@@ -139,7 +144,7 @@ final class DumpStatements {
 
     private void insert() {
         SqlTokens.Name table = table();
-        dump.onRows(table);
+        dump.onRows(table, database);
         if (!table.name().equals(TABLE)) {
             return;
         }
@@ -176,7 +181,7 @@ final class DumpStatements {
         List<String> columns = isWanted ? filledColumns(named) : named;
         CopyLines lines = tokens.copyLines();
         while (lines.next()) {
-            dump.onRows(table);
+            dump.onRows(table, database);
             if (isWanted) {
                 add(Work.run(() ->
                         lines.row(columns, column -> DumpRows.isImported(column) || DumpRows.isAuxiliary(column))));

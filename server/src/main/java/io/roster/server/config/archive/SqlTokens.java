@@ -8,6 +8,7 @@ import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,10 @@ final class SqlTokens {
     private static final String BYTE_ORDER_MARK = "\357\273\277";
     private static final String NO_BREAK_SPACE = "\302\240";
     private static final String COMPLETE = "a zip file or a complete dump";
+
+    private static final Pattern CHANGE_IN_COMMENT = Pattern.compile(
+            "/\\*M?!\\d*+\\s*+(INSERT|REPLACE|UPDATE|DELETE|TRUNCATE)\\b[^(]{0,120}\\b" + DumpRows.TABLE + "\\b",
+            Pattern.CASE_INSENSITIVE);
 
     /** What can stand before a string without changing its bytes. */
     private static final String[] INTRODUCERS = {"_binary", "_utf8", "_utf8mb3", "_utf8mb4", "N"};
@@ -254,6 +259,10 @@ final class SqlTokens {
         if (dialect == SqlDialect.MYSQL && (sql.startsWith("/*!", start) || sql.startsWith("/*M!", start))) {
             hasPassedMySqlComment = true;
             String statement = sql.substring(start, position);
+            if (CHANGE_IN_COMMENT.matcher(statement).lookingAt()) {
+                throw invalid(
+                        "a comment for MySQL changes rows of " + DumpRows.TABLE, "the statement without /*! and */");
+            }
             if (statement.toLowerCase(Locale.ROOT).contains("sql_mode")) {
                 setSqlMode(statement);
             }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ConfigText;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,29 @@ class DumpReaderTest {
         assertThat(content.leftOut())
                 .extracting(ConfigArchive.LeftOut::name)
                 .containsExactly("G/c", "table config_info_beta");
+    }
+
+    @Test
+    void rejectsAChangeThatMySqlRunsFromAComment() {
+        String start = "SET NAMES utf8mb4;" + INSERT + "('a','G','','1');";
+        for (String change : List.of(INSERT + "('b','G','','2')", "DELETE FROM `config_info`")) {
+            assertThatThrownBy(() -> read(start + "/*!40000 " + change + " */;", "public", ""))
+                    .hasMessageContaining("a comment for MySQL changes rows");
+        }
+        String harmless = "/*!40000 ALTER TABLE `config_info` ENABLE KEYS */; /*!50003 TRIGGER t AFTER INSERT ON"
+                + " config_info FOR EACH ROW DO 1 */; /*!40000 DELETE FROM his_config_info */;";
+        assertThat(texts(read(start + harmless, "public", ""))).containsExactly("G/a=1");
+    }
+
+    @Test
+    void warnsOfRowsFromSeveralDatabases() {
+        String first = "USE `nacos`;" + INSERT + "('a','G','','1');";
+        String second = INSERT + "('b','G','','2');";
+        for (String other : List.of("USE test;" + second, second.replace("config_info", "test.config_info"))) {
+            assertThat(read(first + other, "public", "").warnings()).containsExactly(ConfigText.SEVERAL_DATABASES.of());
+        }
+        assertThat(read(first + "USE test; USE nacos;" + second, "public", "").warnings())
+                .isEmpty();
     }
 
     @Test
