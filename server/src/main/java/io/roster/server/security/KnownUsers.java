@@ -41,7 +41,7 @@ final class KnownUsers {
         listeners.add(task);
     }
 
-    /** Puts a content of the users file in force. */
+    /** Applies a version of the users file. */
     void use(UserDirectory file) {
         log.info("loaded {} users, tokens and certificates", file.size());
         List<String> gone;

@@ -31,7 +31,7 @@ public final class LoginRevoker {
     }
 
     /**
-     * Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Nothing tells which subjects exist. A local user
+     * Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Any subject is accepted. A local user
      * may be absent, since it may be put back.
      */
     public CompletableFuture<Void> revokeUser(String name) {

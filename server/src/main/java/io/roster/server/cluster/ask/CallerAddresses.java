@@ -44,7 +44,7 @@ final class CallerAddresses implements ClientInterceptor, ServerInterceptor {
     /**
      * The cluster port listens on this address from now on.
      *
-     * @param startMs tells this run from the server's earlier ones
+     * @param startMs distinguishes this run from the server's earlier ones
      */
     void onBound(InetAddress address, long startMs) {
         String own = startMs + " " + self.name();

@@ -65,7 +65,7 @@ public final class ClusterPort {
      * Binds the port.
      *
      * @param log null if this server keeps no durable data
-     * @param startMs a time, by which the others tell this run from earlier ones
+     * @param startMs a time that distinguishes this run from earlier ones
      * @throws IOException if the port cannot be bound
      */
     public void open(InetSocketAddress bind, FeedService feeds, @Nullable LogMembers log, long startMs)

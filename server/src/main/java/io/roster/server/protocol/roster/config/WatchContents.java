@@ -61,7 +61,7 @@ record WatchContents(ConfigOperations configs, WatchedSecrets secrets, Authentic
                         .build();
     }
 
-    /** A caller whose password was changed cannot request a content, so it gets longer ones at once. */
+    /** A caller whose password was changed cannot read content separately, so its events carry larger content. */
     private boolean fitsInEvent(long bytes) {
         return bytes <= MAX_CONTENT_BYTES
                 || (!ContentStore.isLarge(bytes) && authenticator.standing(caller) == Standing.SUPERSEDED);

@@ -24,7 +24,7 @@ final class WithheldWatches {
 
     private static final long CHECK_MS = 1_000;
 
-    /** For a client without a session on this server, since nothing tells when it stops. */
+    /** For a client without a session on this server, because the server cannot see it stop. */
     private static final long SHOWN_MS = TimeUnit.MINUTES.toMillis(10);
 
     private final ListeningClients clients;

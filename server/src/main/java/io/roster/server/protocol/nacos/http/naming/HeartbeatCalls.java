@@ -100,8 +100,8 @@ final class HeartbeatCalls extends NacosCalls {
     }
 
     /**
-     * Whether a heartbeat names an instance that has a lease. Its user is not compared: only the address has one, and that
-     * is whoever has registered any service there last.
+     * Whether a heartbeat names an instance that has a lease. The user is not compared, because the server records
+     * only the last user who has registered any service at an address.
      */
     boolean isOfLeasedInstance(Exchange exchange) {
         Parameters parameters = exchange.parameters();
