@@ -29,7 +29,7 @@ public record MemberAnswers(EventLoop loop, Supplier<Stream<Link>> links, HeldCo
         return switch (question.getBodyCase()) {
             case COPY_OF -> claims(() -> copies(question.getCopyOf(), question.getCopyOf()), slow);
             case HELD_RUN -> claims(() -> Stream.of(held.heldHere(question.getHeldRun())), slow);
-            case CHECK_RESULT, SUBSCRIBERS_OF, OPERATOR_CALL, BODY_NOT_SET ->
+            case CHECK_RESULT, SUBSCRIBERS_OF, OPERATOR_CALL, MEMBERS, BODY_NOT_SET ->
                 CompletableFuture.failedFuture(Status.UNIMPLEMENTED
                         .withDescription("a question of a newer server; update this one")
                         .asRuntimeException());

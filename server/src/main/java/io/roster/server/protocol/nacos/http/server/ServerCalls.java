@@ -94,7 +94,7 @@ public final class ServerCalls extends NacosCalls {
         return switch (operator.server().state().get()) {
             case STARTING -> "STARTING";
             case READY -> "UP";
-            case STOPPING, UNRESPONSIVE -> "DOWN";
+            case STOPPING, UNRESPONSIVE, REMOVED -> "DOWN";
         };
     }
 
