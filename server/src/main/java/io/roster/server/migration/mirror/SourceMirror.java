@@ -22,6 +22,7 @@ import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -373,7 +374,11 @@ final class SourceMirror implements Source.Listener {
         other.shutdown();
         Source source = source();
         if (isFinished) {
-            services.values().forEach(item -> item.inTurn(item::stop).join().join());
+            List<CompletableFuture<?>> stopping = new ArrayList<>();
+            services.values()
+                    .forEach(
+                            item -> item.inTurn(() -> stopping.add(item.stop())).join());
+            stopping.forEach(CompletableFuture::join);
             clients.close();
             try {
                 for (InstanceMirror item : source == null ? List.<InstanceMirror>of() : services.values()) {
