@@ -6,11 +6,14 @@ import static io.roster.it.linearizability.Network.LISTENERS;
 
 import io.roster.it.linearizability.Network.Kind;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The faults of one run. Each begins before the one before it has ended, and most hit the leader. The seed decides their
@@ -26,6 +29,9 @@ final class Faults implements AutoCloseable {
 
     private static final int MAX_LENGTH_MS = 3_500;
 
+    private static final int MAX_ELECTION_MS = 6_000;
+    private static final int LEADER_CHECK_MS = 200;
+
     private final Cluster cluster;
     private final Network network;
     private final Random random;
@@ -38,6 +44,8 @@ final class Faults implements AutoCloseable {
         PARTITION,
         /** The same, and after a while all listeners can reach only this member. */
         PARTITION_WITH_LISTENERS,
+        /** The leader reaches no other member until they have elected another one. What it has sent is lost. */
+        FAILOVER,
         /** It receives nothing from the members, but they receive its data. */
         NO_INPUT,
         NO_OUTPUT,
@@ -68,11 +76,13 @@ final class Faults implements AutoCloseable {
     /** Returns when all faults have ended, and all members serve. */
     void inject() throws Exception {
         int behindAt = random.nextInt(COUNT);
+        int failoverAt = (behindAt + random.nextInt(1, COUNT)) % COUNT;
+        // A stale read needs a member that is behind, and a lost write needs a new leader. So each run has both.
+        Map<Integer, Fault> certain = Map.of(behindAt, Fault.PARTITION_WITH_LISTENERS, failoverAt, Fault.FAILOVER);
         int changeAt = random.nextInt(COUNT / 2);
         for (int i = 0; i < COUNT; i++) {
             Random own = new Random(random.nextLong());
-            // A member must be behind for most violations, so each run has this fault.
-            Fault fault = i == behindAt ? Fault.PARTITION_WITH_LISTENERS : pick(List.of(Fault.values()), random);
+            Fault fault = certain.getOrDefault(i, pick(List.of(Fault.values()), random));
             int lengthMs = random.nextInt(MIN_LENGTH_MS, MAX_LENGTH_MS);
             tasks.start(() -> cause(fault, lengthMs, own));
             if (i == changeAt) {
@@ -97,7 +107,7 @@ final class Faults implements AutoCloseable {
     }
 
     private void cause(Fault fault, int lengthMs, Random own) throws InterruptedException {
-        Member target = target(own);
+        Member target = fault == Fault.FAILOVER ? awaitLeader(any -> true).orElse(target(own)) : target(own);
         Member other = pick(
                 cluster.members().stream().filter(each -> !each.equals(target)).toList(), own);
         String name = target.name();
@@ -113,6 +123,13 @@ final class Faults implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(delayMs);
                 note("listeners move to " + target);
                 disturb(Kind.RESET, (from, to) -> from.equals(LISTENERS) && !to.equals(name), lengthMs - delayMs);
+            }
+            case FAILOVER -> {
+                Runnable endHold = network.disturb(Kind.HOLD, links);
+                note("the next leader is " + awaitLeader(next -> !next.equals(target)));
+                Runnable endReset = network.disturb(Kind.RESET, links);
+                endHold.run();
+                endReset.run();
             }
             case NO_INPUT -> disturb(Kind.HOLD, input, lengthMs);
             case NO_OUTPUT -> disturb(Kind.HOLD, output, lengthMs);
@@ -137,6 +154,20 @@ final class Faults implements AutoCloseable {
         return own.nextInt(3) == 0
                 ? any
                 : cluster.leader().filter(cluster.members()::contains).orElse(any);
+    }
+
+    /** Empty if none is elected in time, which other faults may prevent. */
+    private Optional<Member> awaitLeader(Predicate<Member> isWanted) throws InterruptedException {
+        long endUs = nowUs.getAsLong() + TimeUnit.MILLISECONDS.toMicros(MAX_ELECTION_MS);
+        while (nowUs.getAsLong() < endUs) {
+            Optional<Member> leader =
+                    cluster.leader().filter(cluster.members()::contains).filter(isWanted);
+            if (leader.isPresent()) {
+                return leader;
+            }
+            TimeUnit.MILLISECONDS.sleep(LEADER_CHECK_MS);
+        }
+        return Optional.empty();
     }
 
     private void disturb(Kind kind, BiPredicate<String, String> selects, int lengthMs) throws InterruptedException {
