@@ -5,6 +5,7 @@ package io.roster.server.admin.api;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.roster.proto.v1.FinishMoveRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import java.util.Set;
 
@@ -47,6 +48,10 @@ final class CallConsistency {
         if (request instanceof PublishConfigRequest publication) {
             // A gray version takes attributes from the stable one. The log decides all about any other publication.
             return publication.getCheckOnly() || !publication.getGray().isEmpty();
+        }
+        if (request instanceof FinishMoveRequest finish) {
+            // A forced end compares nothing, and the Raft log does not hold the plan.
+            return !finish.getForce();
         }
         if (WITHOUT_READ_INDEX.contains(method.getServiceName())
                 || WITHOUT_READ_INDEX.contains(method.getFullMethodName())) {
