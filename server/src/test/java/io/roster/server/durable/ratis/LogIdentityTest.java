@@ -123,6 +123,7 @@ class LogIdentityTest {
         Files.move(folder.resolve("others/server-3"), third.directory());
         assertRefused(third, first);
         append(second, "more");
+        eventually(() -> first.applied().size() > 1);
         assertThat(first.applied()).containsExactly("production", "more");
         assertThat(first.log().view().term()).isEqualTo(term);
     }
