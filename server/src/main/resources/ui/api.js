@@ -84,7 +84,7 @@ async function send(path, headers, body) {
     throw new CallError('unavailable', t('the server cannot be reached'));
   }
   const answer = await response.json().catch(() => ({}));
-  if (response.headers.has('Roster-Stale')) noteStale();
+  if (response.headers.get('Roster-Stale') === 'true') noteStale();
   // A wrong password does not end the session.
   if (response.status === 401 && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
   // Errors without a message come from a proxy.

@@ -59,6 +59,7 @@ class OlderServerCommandsIT {
             assertThat(listedIn(old)).isEqualTo(NAMESPACES);
 
             assertThat(run(old, "audit billing", 1)).contains("this older server cannot search");
+            assertThat(run(old, "config get a --linearizable", 1)).contains("has not confirmed a linearizable read");
             assertThat(run(old, "secret status", 1)).contains("may be too old");
         }
     }

@@ -4,7 +4,7 @@ package io.roster.server.transport;
 
 import io.grpc.Metadata;
 
-/** How a response says that its member may lack the latest changes. The value is {@code true}. */
+/** How a response says that its member may lack the latest changes. The value is {@code true}; {@code false} if a quorum has confirmed it. */
 public final class StaleReads {
 
     /** In HTTP. */

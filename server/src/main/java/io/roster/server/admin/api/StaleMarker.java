@@ -17,6 +17,7 @@ import io.roster.server.transport.StaleReads;
 final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private volatile boolean isMarked;
+    private volatile boolean isConfirmed;
 
     StaleMarker(ServerCall<Q, R> call) {
         super(call);
@@ -26,6 +27,11 @@ final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
         isMarked = mayBeStale;
     }
 
+    /** A quorum has confirmed the data. Release 0.4 ignores a request for that, so its callers need to know. */
+    void confirm() {
+        isConfirmed = true;
+    }
+
     @Override
     public void sendMessage(R response) {
         super.sendMessage(isMarked ? withField(response) : response);
@@ -33,8 +39,8 @@ final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        if (isMarked) {
-            trailers.put(StaleReads.TRAILER, "true");
+        if (isMarked || isConfirmed) {
+            trailers.put(StaleReads.TRAILER, Boolean.toString(isMarked));
         }
         super.close(status, trailers);
     }

@@ -78,7 +78,10 @@ public final class UnaryMethods {
                             ReadIndex readIndex = context.members().readIndex();
                             CompletableFuture<R> result;
                             if (CallConsistency.needsCurrentData(method, request)) {
-                                result = readIndex.whenCurrent().thenCompose(current -> body.apply(request, caller));
+                                result = readIndex
+                                        .whenCurrent()
+                                        .thenRun(marked::confirm)
+                                        .thenCompose(current -> body.apply(request, caller));
                             } else {
                                 marked.markIf(method.isSafe() && readIndex.mayBeStale());
                                 result = body.apply(request, caller);

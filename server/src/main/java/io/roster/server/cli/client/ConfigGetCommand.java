@@ -2,9 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.config.secret.SealedValues;
+import io.roster.server.transport.StaleReads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -12,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,10 +73,33 @@ final class ConfigGetCommand extends ConfigCommand {
                     .follow(server, connection, out::checkError);
             return;
         }
-        String error = deliver(
-                server.configs().get(request(revision).setDecrypt(decrypts).build()), out);
+        String error = deliver(read(server), out);
         if (!error.isEmpty()) {
             throw new CommandException(error);
+        }
+    }
+
+    private Configuration read(Connection server) {
+        AtomicReference<Metadata> trailers = new AtomicReference<>();
+        try {
+            Configuration config = server.configs()
+                    .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
+                    .get(request(revision).setDecrypt(decrypts).build());
+            checkConfirmed(trailers.get());
+            return config;
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                checkConfirmed(trailers.get());
+            }
+            throw failure;
+        }
+    }
+
+    /** A server of release 0.4 ignores the request for a linearizable read. */
+    private void checkConfirmed(@Nullable Metadata trailers) {
+        if (isLinearizable && (trailers == null || !trailers.containsKey(StaleReads.TRAILER))) {
+            throw new CommandException(
+                    "the server has not confirmed a linearizable read, which needs Roster 0.5; ask an upgraded member");
         }
     }
 

@@ -202,7 +202,7 @@ final class HttpChannel extends Channel {
                     status = refusal(http);
                 }
                 if (http.getHeaderField(StaleReads.HEADER) != null) {
-                    trailers.put(StaleReads.TRAILER, "true");
+                    trailers.put(StaleReads.TRAILER, http.getHeaderField(StaleReads.HEADER));
                 }
             } catch (IOException failure) {
                 status = Status.UNAVAILABLE.withCause(failure);

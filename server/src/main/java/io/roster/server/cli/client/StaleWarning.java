@@ -39,7 +39,7 @@ final class StaleWarning implements ClientInterceptor {
         return new SimpleForwardingClientCallListener<>(responses) {
             @Override
             public void onClose(Status status, Metadata trailers) {
-                if (trailers.containsKey(StaleReads.TRAILER) && hasWarned.compareAndSet(false, true)) {
+                if (Boolean.parseBoolean(trailers.get(StaleReads.TRAILER)) && hasWarned.compareAndSet(false, true)) {
                     warn.accept("this may be stale: the member has no quorum or is behind its leader");
                 }
                 super.onClose(status, trailers);

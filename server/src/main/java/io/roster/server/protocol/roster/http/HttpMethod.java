@@ -124,7 +124,7 @@ final class HttpMethod<Q, R> {
                         new UnaryCall<>(
                                 method,
                                 CallerAttributes.of(exchange.caller().principal(), exchange.peer()),
-                                () -> exchange.setHeader(StaleReads.HEADER, "true"),
+                                value -> exchange.setHeader(StaleReads.HEADER, value),
                                 response -> send(exchange, response, isJson),
                                 failure -> exchange.continueLater(() -> exchange.fail(failure))),
                         new Metadata());

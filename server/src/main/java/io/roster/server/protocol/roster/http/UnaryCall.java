@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.transport.StaleReads;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +23,19 @@ final class UnaryCall<Q, R> extends ServerCall<Q, R> {
 
     private final MethodDescriptor<Q, R> method;
     private final Attributes attributes;
-    private final Runnable onStale;
+    private final Consumer<String> onStale;
     private final Consumer<R> onResponse;
     private final Consumer<MessageError> onFailure;
     private volatile @Nullable R response;
 
     /**
      * @param attributes name the caller
-     * @param onStale runs before the answer if that may be stale
+     * @param onStale gets the value of the header about stale reads before the answer, if there is one
      */
     UnaryCall(
             MethodDescriptor<Q, R> method,
             Attributes attributes,
-            Runnable onStale,
+            Consumer<String> onStale,
             Consumer<R> onResponse,
             Consumer<MessageError> onFailure) {
         this.method = method;
@@ -57,9 +58,7 @@ final class UnaryCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        if (trailers.containsKey(StaleReads.TRAILER)) {
-            onStale.run();
-        }
+        Optional.ofNullable(trailers.get(StaleReads.TRAILER)).ifPresent(onStale);
         if (status.isOk()) {
             onResponse.accept(Objects.requireNonNull(response, "a call without a response"));
         } else {
