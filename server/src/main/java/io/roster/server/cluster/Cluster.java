@@ -41,8 +41,8 @@ public record Cluster(
     public CompletableFuture<Void> forget(String member) {
         return membership.forget(member).thenAccept(isForgotten -> {
             if (!isForgotten) {
-                throw RegistryException.precondition(
-                        "member " + member + " is connected or unknown (expected: a lost member)");
+                throw RegistryException.precondition("member " + member
+                        + " is connected, perhaps through another member, or unknown (expected: a lost member)");
             }
             log.warn("member {} will not return: its clients' instances are removed", member);
         });

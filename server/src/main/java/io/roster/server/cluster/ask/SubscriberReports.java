@@ -163,7 +163,7 @@ public final class SubscriberReports implements OtherSubscribers {
                 ? SubscriberReport.lost(member.name())
                 : SubscriberReport.unknown(
                         "server " + member.name() + " is not connected, so its subscribers are unknown."
-                                + " Try again when a majority has missed it for --partition-grace,"
+                                + " Ask a member that reaches it, try again when no member has for --partition-grace,"
                                 + " or call Operator/ForgetMember if it is down for good");
     }
 
@@ -209,7 +209,14 @@ public final class SubscriberReports implements OtherSubscribers {
                 .thenCompose(isApplied -> {
                     if (!isApplied) {
                         return CompletableFuture.completedFuture(
-                                SubscriberReport.unknown("a server has not applied the latest durable changes"));
+                                SubscriberReport.unknown(
+                                        "server "
+                                                + membership
+                                                        .view()
+                                                        .members()
+                                                        .get(0)
+                                                        .name()
+                                                + " has not applied the latest durable changes. If this lasts, check its connection to the leader, or stop it"));
                     }
                     // The commands of the log are on their way to the loop of the service.
                     return registry.whenPublished(service)

@@ -300,13 +300,13 @@ final class Link {
         } else if (isConnected && calls.route() != null) {
             calls.ping(() -> disconnect("the direct connection works again"));
         }
-        if (isDirect() || !seesMoves) {
+        if (isDirect() || isElsewhere || !seesMoves) {
             reachedMs = nowMs;
         }
         runs.endLate(isConnected, seesMoves, isElsewhere);
     }
 
-    /** See {@link MemberView#countsAsLost}. A relay does not count, because it carries no questions. */
+    /** See {@link MemberView#countsAsLost}. A member that another one reaches may have subscribers that matter. */
     private boolean countsAsLost() {
         long graceMs = Math.max(context.config().lossGraceMs(), context.config().partitionGraceMs());
         return !isDirect() && (isForgotten() || loop.nowMs() - reachedMs > graceMs);

@@ -11,7 +11,7 @@ import java.util.List;
  * @param name the address of its cluster port, {@code host:port}
  * @param stateMs how long it has been in this state
  * @param countsAsLost whether nothing waits for it any longer: an operator has said that it will not return, or this server has
- *     been part of a majority, and has not reached it, for {@code partition-grace}
+ *     been part of a majority, and no member has reached it, for {@code partition-grace}
  * @param clients how many clients it has that have registered instances; 0 for this server
  * @param instances how many registrations these clients have
  * @param differentSettings settings that should have the same values as here, but do not
