@@ -69,6 +69,7 @@ export default {
   TOO_MANY_MEMBERS: '集群最多有 {0} 个成员。请先移除一个',
   NO_VOTER_LEFT: '将没有任何投票成员。请先添加另一台服务器，并等待它参与投票',
   QUORUM_AT_RISK: '{1} 个投票成员中将只有 {0} 个保持连接，达不到多数。请先启动或移除 {2}',
+  NO_SUCCESSOR: '移除 leader 后，{0} 中互相连通的成员达不到多数。请先修复它们之间的网络',
   STILL_VOTES: '{0} 已被移除，但仍在参与投票。请暂勿停止它：检查其他成员后再次移除',
   MEMBERS_FILE_UNWRITABLE: '无法修改成员文件：{0}',
   NO_AUTHENTICATION: '服务器未启用认证，因此没有用户（应为：设置 --users）',

@@ -116,6 +116,26 @@ class MemberChangesTest {
     }
 
     @Test
+    void aServerThatHasBegunASecondLogSaysSoAndTheOthersAreNotBlamed() throws IOException {
+        hasFiles = false;
+        startWithLog("A");
+        add('A', 'B');
+        add('A', 'C');
+        start("BC", "ABC");
+        awaitMembers("ABC", "ABC");
+        stop("A");
+        Files.move(data('A'), folder.resolve("lost"));
+
+        start("A", "A");
+        eventually(() -> site('A').publish("a", "in a second log"));
+
+        eventually(() -> assertThat(site('A').roster("status")).contains("another Raft log", "empty data directory"));
+        eventually(() -> site('B').publish("a", "of the majority"));
+        assertThat(site('B').roster("config", "get", "a", "--linearizable")).isEqualTo("of the majority");
+        assertThat(members('B').getDurableLog().getProblem()).doesNotContain("differs");
+    }
+
+    @Test
     void aRemovedLeaderHandsOverAndIsNotReadyUntilItIsAddedAgain() {
         startWithLog("ABC");
         lead('C');

@@ -174,7 +174,7 @@ public final class DurableFiles {
             throw notReplaced;
         }
         PrivateFiles.forceDirectoryOf(directory);
-        return state.describe() + "; the damaged files are in " + aside;
+        return state.describe() + "; the former files are in " + aside;
     }
 
     private static Path existing(Path data) throws IOException {

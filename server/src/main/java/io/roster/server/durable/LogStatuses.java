@@ -6,7 +6,7 @@ import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.outcome.Futures;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,10 +24,9 @@ public final class LogStatuses {
 
     /** Completes with the answers by member, as soon as they suffice or no more can come. Never fails. */
     public static CompletableFuture<Map<String, LogStatus>> ask(
-            LogPeers peers, Predicate<Map<String, LogStatus>> suffice) {
+            LogPeers peers, Collection<String> others, Predicate<Map<String, LogStatus>> suffice) {
         Map<String, LogStatus> answers = new ConcurrentHashMap<>();
         CompletableFuture<Map<String, LogStatus>> result = new CompletableFuture<>();
-        List<String> others = peers.others();
         Runnable hasEnded = Futures.afterCalls(others.size() + 1, () -> result.complete(answers));
         for (String member : others) {
             var unused = peers.call(member, QUESTION, TIMEOUT_MS)

@@ -73,6 +73,7 @@ public enum ErrorText implements Template {
     TOO_MANY_MEMBERS("a cluster has at most {0} members. Remove one first"),
     NO_VOTER_LEFT("no voter would be left. Add another server first, and wait until it votes"),
     QUORUM_AT_RISK("only {0} of {1} voters would be connected, which is no quorum. Start or remove {2} first"),
+    NO_SUCCESSOR("without the leader, no quorum of {0} could reach each other. Repair their network first"),
     STILL_VOTES(
             "{0} was removed, but still votes. Do not stop it yet: check the other members, and repeat the removal"),
     MEMBERS_FILE_UNWRITABLE("the file with the members cannot be changed: {0}"),

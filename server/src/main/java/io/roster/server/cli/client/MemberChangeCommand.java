@@ -78,7 +78,7 @@ abstract class MemberChangeCommand extends ServerCommand {
             return;
         }
         String missed = "the member files of " + String.join(", ", failed) + " were not changed";
-        String remedy = "Repeat the command when these servers run, or edit their files";
+        String remedy = "Repeat the command when these servers run, or correct their --cluster-members";
         if (!effect.getInLog()) {
             throw new CommandException(missed + ", so they keep the former members. " + remedy);
         }

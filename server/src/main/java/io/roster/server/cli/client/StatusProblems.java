@@ -55,7 +55,10 @@ final class StatusProblems {
             table.row(
                     "Remedy",
                     "start or reconnect " + String.join(", ", silent)
-                            + ". Remove a server that will not return with roster members remove");
+                            + ". Remove a server that will not return "
+                            + (members.getChangeable()
+                                    ? "with roster members remove"
+                                    : "from --cluster-members, and restart the others in turn"));
         } else if (members.getMembersCount() > 0
                 && (lacksLeader || !log.getProblem().isEmpty())) {
             table.row(

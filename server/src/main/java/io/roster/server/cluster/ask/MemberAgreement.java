@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ public final class MemberAgreement implements AutoCloseable {
 
     private static final long PERIOD_MS = 1_000;
     private static final long TIMEOUT_MS = 1_000;
+    private static final long FOREIGN_LOG_MS = 5 * PERIOD_MS;
 
     private final KnownMembers known;
     private final Membership membership;
@@ -62,6 +64,14 @@ public final class MemberAgreement implements AutoCloseable {
 
     /** Why the list of the majority does not take effect; empty if it does. Written by the thread. */
     private volatile String rejection = "";
+
+    /** The reports of the last exchange, by server. Confined to the thread. */
+    private Map<String, MembersReport> lastReports = Map.of();
+
+    /** The last call of a server whose other Raft log has this one as a member; null if there was none. */
+    private volatile @Nullable ForeignLog foreignLog;
+
+    private record ForeignLog(List<String> members, long atMs) {}
 
     /** What the replication streams were last told. Confined to the loop. */
     private MemberList connectedTo;
@@ -103,6 +113,12 @@ public final class MemberAgreement implements AutoCloseable {
     }
 
     public Stream<Problem> problems() {
+        ForeignLog foreign = foreignLog;
+        if (foreign != null && loop.nowMs() - foreign.atMs() < FOREIGN_LOG_MS) {
+            return Problem.Kind.MEMBER_LIST.because("it is called as a member of " + String.join(",", foreign.members())
+                    + " by a server with another Raft log. Stop the servers with the wrong data, and start them with"
+                    + " all members in --cluster-members and an empty data directory");
+        }
         String difference = known.difference();
         String rejected = rejection.isEmpty() ? "" : "the list of the majority is not in effect: " + rejection;
         return Problem.Kind.MEMBER_LIST.because(rejected.isEmpty() ? difference : rejected);
@@ -111,8 +127,15 @@ public final class MemberAgreement implements AutoCloseable {
     /** Answers the report of another server. */
     Answer answer(MembersReport report) {
         known.onQuestion(report);
-        refresh();
-        return Answer.newBuilder().setMembers(report()).build();
+        String self = refresh().members().self().name();
+        MembersReport own = report();
+        List<String> members = report.getAgreed().getMembersList();
+        if (members.contains(self)
+                && !own.getLogId().isEmpty()
+                && !own.getLogId().equals(report.getLogId())) {
+            foreignLog = new ForeignLog(members, loop.nowMs());
+        }
+        return Answer.newBuilder().setMembers(own).build();
     }
 
     Executor thread() {
@@ -144,6 +167,7 @@ public final class MemberAgreement implements AutoCloseable {
         known.onAnswers(reports);
         refresh();
         reports.put(peers.self().name(), question.getMembers());
+        lastReports = reports;
         return reports;
     }
 
@@ -172,17 +196,36 @@ public final class MemberAgreement implements AutoCloseable {
     }
 
     /** Why the cluster must not have these members; null if it may. Commands and lists pass the same check. */
-    static @Nullable RegistryException whyUnsafe(Set<String> members, Voters present) {
+    @Nullable
+    RegistryException whyUnsafe(Set<String> members, Voters present) {
         Voters staying = present.only(members::contains);
         if (members.size() > MemberList.MAX) {
             return RegistryException.precondition(ErrorText.TOO_MANY_MEMBERS.of(MemberList.MAX));
         } else if (staying.all().isEmpty()) {
             return RegistryException.precondition(ErrorText.NO_VOTER_LEFT.of());
         }
-        return staying.hasQuorum()
+        if (!staying.hasQuorum()) {
+            return RegistryException.precondition(ErrorText.QUORUM_AT_RISK.of(
+                    staying.connectedCount(), staying.all().size(), String.join(", ", staying.disconnected())));
+        }
+        DurableStore store = durable;
+        String leader = store == null ? "" : store.view().leader();
+        return leader.isEmpty()
+                        || members.contains(leader)
+                        || staying.all().stream().anyMatch(each -> couldLead(each, staying))
                 ? null
-                : RegistryException.precondition(ErrorText.QUORUM_AT_RISK.of(
-                        staying.connectedCount(), staying.all().size(), String.join(", ", staying.disconnected())));
+                : RegistryException.precondition(ErrorText.NO_SUCCESSOR.of(String.join(", ", staying.all())));
+    }
+
+    /** The voters are connected to the leader, which says nothing about their links to each other. Release 0.4 does not report these. */
+    private boolean couldLead(String voter, Voters voters) {
+        MembersReport report = lastReports.get(voter);
+        Predicate<String> follows = other -> !voters.disconnected().contains(other)
+                && (report == null
+                        || other.equals(voter)
+                        || report.getConnectedList().contains(other));
+        return !voters.disconnected().contains(voter)
+                && Voters.of(voters.all(), follows).hasQuorum();
     }
 
     void write(DurableStore store, AgreedMembers next) {

@@ -174,7 +174,7 @@ public final class MemberChanges {
             checkOwnFile();
         }
         Voters voters = store == null ? connected(listed) : store.voters().join();
-        RegistryException unsafe = changes ? MemberAgreement.whyUnsafe(members, voters) : null;
+        RegistryException unsafe = changes ? agreement.whyUnsafe(members, voters) : null;
         // Without a log, the files must be able to repair a cluster that has no majority.
         boolean isRepair = store == null
                 && members.size() <= MemberList.MAX

@@ -75,7 +75,7 @@ public final class SharedLog implements AutoCloseable {
         if (store.isOpen() || store.hasLog() || membership.view().isLogElsewhere()) {
             return store.confirmCurrent();
         }
-        return LogStatuses.ask(logMembers, this::isQuorum).thenCompose(others -> {
+        return LogStatuses.ask(logMembers, logMembers.others(), this::isQuorum).thenCompose(others -> {
             if (!isQuorum(others)) {
                 return CompletableFuture.failedFuture(new IOException(ErrorText.NO_QUORUM.english()));
             }

@@ -154,8 +154,10 @@ public final class KnownMembers {
      * @param connected the other members that are connected: one that DNS has dropped stays while it runs
      */
     public synchronized MembersReport.Builder report(Collection<String> connected) {
-        MembersReport.Builder report =
-                MembersReport.newBuilder().setAgreed(agreed).setLogId(agreedLogId);
+        MembersReport.Builder report = MembersReport.newBuilder()
+                .setAgreed(agreed)
+                .setLogId(agreedLogId)
+                .addAllConnected(connected);
         if (!latest.isComplete()) {
             return report;
         }

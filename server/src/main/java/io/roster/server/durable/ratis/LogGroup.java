@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.durable.ratis;
 
+import com.google.common.collect.Maps;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogJoin;
@@ -14,9 +15,11 @@ import io.roster.server.storage.VersionTable;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -227,7 +230,8 @@ final class LogGroup {
      * index).
      */
     long readIndex(LogStatus own, Map<String, LogStatus> others) {
-        Map<String, LogStatus> statuses = new HashMap<>(others);
+        Map<String, LogStatus> statuses =
+                new HashMap<>(Maps.filterValues(others, each -> !LogIdentity.differ(own.getLogId(), each)));
         statuses.put(peers.self(), own);
         String name = leader();
         LogStatus leader = name == null ? null : statuses.get(name);
@@ -243,6 +247,16 @@ final class LogGroup {
                 .filter(each -> each.getTerm() > 0 && each.getTerm() == leader.getTerm())
                 .count();
         return confirming > voters.size() / 2 ? leader.getCommitted() : -1;
+    }
+
+    /** A removed member votes until the quorum can do without it. */
+    Set<String> otherVotersAndMembers() {
+        Set<String> all = new HashSet<>(peers.others());
+        present().voters().stream()
+                .filter(voter -> !voter.getId().equals(self))
+                .forEach(voter -> all.add(voter.getAddress()));
+        all.remove(peers.self());
+        return all;
     }
 
     /** The last entry that this server knows to be committed. */

@@ -173,6 +173,16 @@ final class LogIdentity implements LogPeers {
         return status.getHasLog() && status.hasLogId() && status.getLogId().isEmpty();
     }
 
+    /** Whether a status is known to be about another log than the one with this id. */
+    static boolean differ(String id, LogStatus other) {
+        return !id.isEmpty() && !other.getLogId().isEmpty() && !id.equals(other.getLogId());
+    }
+
+    /** Whether a status is known to be about another log than this one. */
+    boolean isForeign(LogStatus other) {
+        return differ(id, other);
+    }
+
     private boolean isDifferent(LogStatus other, List<String> copies) {
         if (!id.isEmpty() && !other.getLogId().isEmpty()) {
             return !id.equals(other.getLogId());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,9 +122,10 @@ final class OtherCopies {
     }
 
     /** Compares the data of the members with that of this server, as far as both have applied the same entries. */
-    void compare() {
+    void compare(Predicate<LogStatus> isOfAnotherLog) {
         statuses.forEach((member, status) -> {
-            Boolean isSame = digests.isSame(status);
+            // A server with another log reports that itself. It says nothing against the data of this one.
+            Boolean isSame = isOfAnotherLog.test(status) ? Boolean.TRUE : digests.isSame(status);
             if (Boolean.TRUE.equals(isSame)) {
                 differing.remove(member);
             } else if (isSame != null && differing.add(member)) {

@@ -331,7 +331,7 @@ public final class RatisLog implements CommandLog {
                 Objects.requireNonNull(mark).force();
             }
 
-            copies.compare();
+            copies.compare(peers::isForeign);
             takeSnapshotIfLong();
         } catch (RuntimeException failure) {
             log.error("the group of the durable log could not be checked", failure);
@@ -435,7 +435,7 @@ public final class RatisLog implements CommandLog {
     @Override
     public CompletableFuture<Void> confirmCurrent() {
         LogStatus own = group.status(machine.digests());
-        return LogStatuses.ask(peers, others -> group.readIndex(own, others) >= 0)
+        return LogStatuses.ask(peers, group.otherVotersAndMembers(), others -> group.readIndex(own, others) >= 0)
                 .thenCompose(others -> whenApplied(
                         () -> group.readIndex(own, others),
                         System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CATCH_UP_TIMEOUT_MS)));

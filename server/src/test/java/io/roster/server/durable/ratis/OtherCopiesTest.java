@@ -78,23 +78,23 @@ class OtherCopiesTest {
         running.put("b:1", digest(5, 50));
         running.put("c:1", digest(9, 91));
         copies.ask();
-        copies.compare();
+        copies.compare(any -> false);
         assertThat(copies.differing()).as("c is ahead").isEmpty();
 
         digests.add(9, 90);
-        copies.compare();
+        copies.compare(any -> false);
         assertThat(copies.differing()).containsExactly("c:1");
 
         digests.onApplied(12);
         running.put("b:1", digest(12, 90));
         running.put("c:1", digest(12, 90));
         copies.ask();
-        copies.compare();
+        copies.compare(any -> false);
         assertThat(copies.differing()).as("c was copied again").isEmpty();
 
         running.put("b:1", LogStatus.getDefaultInstance());
         copies.ask();
-        copies.compare();
+        copies.compare(any -> false);
         assertThat(copies.differing()).as("a closed log has no digests").isEmpty();
     }
 
