@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <ul>
  *   <li>writes, linearizable reads, dry runs and the responses "unchanged", "conflict" and "no such drain" are
  *       linearizable, at any server, also a partitioned or removed one
+ *   <li>each acknowledged content is in the history of its configuration
  *   <li>no listener gets an older content or a false deletion
  *   <li>after the faults, each member accepts writes, and each listener gets the last content
  * </ul>
@@ -95,6 +96,11 @@ class ClusterHistoryIT {
         Map<String, List<Version>> versions = new TreeMap<>();
         workload.shared().used().forEach(key -> versions.put(key, workload.versions(key)));
         List<String> violations = new ArrayList<>(operations.violations(report));
+        // A lost write is linearizable if another one follows before any read.
+        versions.forEach((key, all) -> operations.acknowledged(key).stream()
+                .filter(content ->
+                        all.stream().noneMatch(version -> version.content().equals(content)))
+                .forEach(content -> violations.add(key + " has lost the acknowledged content " + content)));
         violations.addAll(listeners.violations(versions));
         if (!violations.isEmpty()) {
             throw new AssertionError(String.join("\n", violations) + "\nThe history is in " + report);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Multimap;
 import io.roster.it.ProgramHome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +25,7 @@ final class Operations {
 
     private final long startNs = System.nanoTime();
     private final ArrayNode calls = JSON.createArrayNode();
-    private int writes;
+    private final Multimap<String, String> acknowledged = ArrayListMultimap.create();
     private int reads;
 
     static void assumeChecker() {
@@ -46,14 +48,21 @@ final class Operations {
                 .put("call", callUs)
                 .put("return", returnUs);
         if (returnUs != null && effect.wrote() != null) {
-            writes++;
+            acknowledged.put(key, effect.wrote());
         } else if (returnUs != null) {
             reads++;
         }
     }
 
     synchronized int acknowledgedWrites() {
-        return writes;
+        return acknowledged.size();
+    }
+
+    /** The contents whose writes were acknowledged. */
+    synchronized List<String> acknowledged(String key) {
+        return acknowledged.get(key).stream()
+                .filter(content -> !content.equals(Effect.ABSENT))
+                .toList();
     }
 
     /** Returns why the calls are not linearizable, and leaves them and their drawings in this directory. */
@@ -69,6 +78,7 @@ final class Operations {
 
     @Override
     public synchronized String toString() {
+        int writes = acknowledged.size();
         return "%d writes, %d reads and conflicts, %d unknown outcomes"
                 .formatted(writes, reads, calls.size() - writes - reads);
     }
