@@ -13,7 +13,8 @@ import { count, t } from './text.js';
 /** @import { ConfigState, GrayRule } from './config-versions.js' */
 /**
  * @typedef {{ address: string, port?: number, reportedIp?: string, app?: string, user?: string, revision?: string,
- *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean }} Listener
+ *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean,
+ *   restartProperties?: string[] }} Listener
  */
 
 const MAX_NAMED = 20;
@@ -27,9 +28,12 @@ function addressOf({ address: ip, port, reportedIp }) {
 }
 
 /** @param {Listener} listener */
-function stateOf({ state, error, current }) {
+function stateOf({ state, error, current, restartProperties = [] }) {
   if (state === 'STATE_REJECTED') return html`<span class="bad">${t('rejected: {0}', error)}</span>`;
   if (!current) return html`<${Badge} kind="warn">${t('behind')}<//>`;
+  if (state === 'STATE_NEEDS_RESTART') {
+    return html`<${Badge} kind="warn">${t('needs a restart')}<//> <span class="mono">${restartProperties.join(', ')}</span>`;
+  }
   return html`<${Badge} kind="good">${state === 'STATE_APPLIED' ? t('applied') : t('delivered')}<//>`;
 }
 
@@ -50,12 +54,14 @@ export function Listeners({ config }) {
   const listeners = data?.listeners ?? [];
   const rows = listeners.map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
   const current = rows.filter((row) => row.current && row.state !== 'STATE_REJECTED').length;
+  const restarts = rows.filter((row) => row.state === 'STATE_NEEDS_RESTART').length;
   /** @type {string[]} */
   const heirs = data?.inheritingNamespaces ?? [];
   return html`<section class="card config-stack"><${Failure} error=${error ?? incomplete(data)} />
     ${isDenied && html`<${Denied} />`}
     ${rows.length > 0 && html`<p class=${current < rows.length ? 'bad' : 'soft'}>
       ${t('{0} of {1} have the content that they should have.', count(current), count(rows.length))}</p>`}
+    ${restarts > 0 && html`<div class="notice">${t('Listeners that need a restart to use all of it: {0}.', count(restarts))}</div>`}
     ${heirs.length > 0 && html`<p>${t('Inheriting namespaces have their own lists of listeners:')}
       ${heirs.map((namespace, index) => html`${index ? ', ' : ' '}
         <a href=${configHref({ ...config.key, namespace }, { tab: 'listeners' })}>${namespace}</a>`)}</p>`}

@@ -45,13 +45,17 @@ class SecretLeaksTest extends SecretSites {
         listen(client, PLAIN);
         var unused = poll(application, PLAIN, 60_000);
         long revision = watch(application, 0).next().getRevision();
+        var report = AcknowledgeConfigRequest.newBuilder()
+                .setWatchId(1)
+                .setKey(Site.config(NAME))
+                .setRevision(revision);
         configs(application)
-                .acknowledge(AcknowledgeConfigRequest.newBuilder()
-                        .setWatchId(1)
-                        .setKey(Site.config(NAME))
-                        .setRevision(revision)
-                        .setError("cannot parse " + PLAIN)
-                        .build());
+                .acknowledge(report.addRestartProperties("keys." + PASSWORD).build());
+        assertThat(listeners().toString())
+                .contains("STATE_NEEDS_RESTART", "(withheld)")
+                .doesNotContain(PASSWORD);
+        configs(application)
+                .acknowledge(report.setError("cannot parse " + PLAIN).build());
         awaitCurrentListeners(3);
         assertThat(listeners()).anyMatch(each -> each.getState() == ConfigListener.State.STATE_REJECTED);
         assertThat(listeners().toString()).contains("the reason is withheld");

@@ -66,11 +66,12 @@ public final class ListenerMapper {
                 .setResumed(session.isResumed());
         return message.setRevision(delivery.revision())
                 .setError(delivery.error())
+                .addAllRestartProperties(delivery.restartProperties())
                 .setState(
                         switch (delivery.state()) {
                             case DELIVERED -> DeliveryState.DELIVERY_STATE_UNSPECIFIED;
                             case PENDING -> DeliveryState.DELIVERY_STATE_PENDING;
-                            case APPLIED -> DeliveryState.DELIVERY_STATE_APPLIED;
+                            case APPLIED, NEEDS_RESTART -> DeliveryState.DELIVERY_STATE_APPLIED;
                             case REJECTED -> DeliveryState.DELIVERY_STATE_REJECTED;
                         });
     }
@@ -81,14 +82,15 @@ public final class ListenerMapper {
         Delivery.State state = switch (sent.getState()) {
             case DELIVERY_STATE_UNSPECIFIED -> Delivery.State.DELIVERED;
             case DELIVERY_STATE_PENDING, UNRECOGNIZED -> Delivery.State.PENDING;
-            case DELIVERY_STATE_APPLIED -> Delivery.State.APPLIED;
+            case DELIVERY_STATE_APPLIED ->
+                sent.getRestartPropertiesCount() == 0 ? Delivery.State.APPLIED : Delivery.State.NEEDS_RESTART;
             case DELIVERY_STATE_REJECTED -> Delivery.State.REJECTED;
         };
         return new ListeningClient(
                 new ConfigClient(sent.getUser(), sent.getApp(), hosts, sent.getProcess(), sent.getLabelsMap()),
                 sent.getPort(),
                 new ListenerSession(session.getId(), session.getSinceMs(), session.getResumed()),
-                new Delivery(sent.getRevision(), state, sent.getError()),
+                new Delivery(sent.getRevision(), state, sent.getError(), sent.getRestartPropertiesList()),
                 sent.getMd5(),
                 sent.getGray(),
                 sent.getCurrent(),

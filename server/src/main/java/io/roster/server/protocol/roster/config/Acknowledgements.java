@@ -16,6 +16,7 @@ import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
 import io.roster.server.storage.ConfigMapper;
 import io.roster.server.text.Text;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Acknowledgements {
 
     private static final String FORWARD = "AcknowledgeConfig";
+
+    private static final int MAX_PROPERTIES = 10;
+    private static final int MAX_PROPERTY_CHARS = 100;
 
     private final ConfigOperations configs;
     private final NativeDecoder decoder;
@@ -66,10 +70,20 @@ final class Acknowledgements {
                 .setKey(ConfigMapper.stored(key))
                 .setRevision(request.getRevision())
                 .setError(Text.shown(request.getError().replace('\n', ' ')))
+                .addAllRestartProperties(shown(request.getRestartPropertiesList()))
                 .setLeaving(request.getLeaving())
                 .build();
         return deliver(report)
                 .thenCompose(isFound -> isFound ? CompletableFuture.completedFuture(null) : forward(report, key));
+    }
+
+    private static List<String> shown(List<String> properties) {
+        return properties.stream()
+                .limit(MAX_PROPERTIES)
+                .map(name ->
+                        Text.shown(name).codePoints().limit(MAX_PROPERTY_CHARS).toArray())
+                .map(points -> new String(points, 0, points.length))
+                .toList();
     }
 
     /** Completes with false if this server does not have the watch. */
@@ -79,7 +93,7 @@ final class Acknowledgements {
                 ? CompletableFuture.completedFuture(false)
                 : watch.acknowledge(
                         ConfigMapper.key(report.getKey()),
-                        Delivery.reported(report.getRevision(), report.getError()),
+                        Delivery.reported(report.getRevision(), report.getError(), report.getRestartPropertiesList()),
                         report.getLeaving());
     }
 

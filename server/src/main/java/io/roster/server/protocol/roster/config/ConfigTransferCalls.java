@@ -96,6 +96,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                                 .build())));
         all.sort(Comparator.comparing(ConfigListener::getCurrent)
                 .thenComparing(each -> each.getState() != ConfigListener.State.STATE_REJECTED)
+                .thenComparing(each -> each.getState() != ConfigListener.State.STATE_NEEDS_RESTART)
                 .thenComparing(ConfigListener::getAddress)
                 .thenComparing(ConfigListener::getReportedIp));
         return ListConfigListenersResponse.newBuilder()
@@ -110,6 +111,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
         ConfigListener.State state = switch (delivery.state()) {
             case DELIVERED, PENDING -> ConfigListener.State.STATE_DELIVERED;
             case APPLIED -> ConfigListener.State.STATE_APPLIED;
+            case NEEDS_RESTART -> ConfigListener.State.STATE_NEEDS_RESTART;
             case REJECTED -> ConfigListener.State.STATE_REJECTED;
         };
         return ConfigListener.newBuilder()
@@ -123,6 +125,7 @@ record ConfigTransferCalls(ConfigOperations configs, NativeDecoder decoder) {
                 .setCurrent(listener.isCurrent())
                 .setState(listener.isCurrent() ? state : ConfigListener.State.STATE_BEHIND)
                 .setError(delivery.error())
+                .addAllRestartProperties(delivery.restartProperties())
                 .setGray(listener.gray());
     }
 

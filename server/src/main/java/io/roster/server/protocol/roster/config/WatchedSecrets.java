@@ -54,10 +54,17 @@ final class WatchedSecrets {
         }
     }
 
-    /** A reason may quote a secret, even one of another configuration that a placeholder names. */
+    /**
+     * A reason may quote a secret, even one of another configuration that a placeholder names. So may the name
+     * of a property, if a sealed value stands in the place of a key.
+     */
     Delivery withoutSecrets(Delivery report) {
-        return report.error().isEmpty() || delivery.secretGrants(caller).isEmpty()
-                ? report
+        if (report.state() == Delivery.State.APPLIED
+                || delivery.secretGrants(caller).isEmpty()) {
+            return report;
+        }
+        return report.state() == Delivery.State.NEEDS_RESTART
+                ? Delivery.reported(report.revision(), "", List.of("(withheld)"))
                 : Delivery.reported(report.revision(), "the reason is withheld, because it may quote a secret");
     }
 

@@ -23,6 +23,9 @@ final class WatchedVersions {
     /** The memory of a report without its strings. */
     private static final long REPORT_BYTES = 100;
 
+    /** The memory of a property's name without its characters. */
+    private static final long NAME_BYTES = 48;
+
     private final Budget.Reservation memory;
 
     /** The revisions that were sent, 0 for no version. Bounded by the running rollouts that the watch selects. */
@@ -80,7 +83,10 @@ final class WatchedVersions {
     }
 
     private static long bytes(ConfigKey key, Delivery report) {
-        return REPORT_BYTES + key.bytes() + 2L * report.error().length();
+        long names = report.restartProperties().stream()
+                .mapToLong(name -> NAME_BYTES + 2L * name.length())
+                .sum();
+        return REPORT_BYTES + key.bytes() + 2L * report.error().length() + names;
     }
 
     /** The report about the revision that the client has. One about another revision does not count. */
