@@ -115,8 +115,8 @@ public sealed interface ConfigCommand {
     record MigrateRollout(ConfigKey key, long revision, Rollout.Progress progress) implements ConfigCommand {}
 
     /**
-     * Sets or clears the ownership without a new revision; ABORTED while a rollout is running. Has no effect if there is
-     * no entry.
+     * Sets or clears the ownership without a new revision; ABORTED unless the running rollout, or none, is the one
+     * that the ownership names. Has no effect if there is no entry.
      */
     record Own(ConfigKey key, @Nullable Ownership ownership, Condition condition) implements ConfigCommand {}
 

@@ -274,6 +274,10 @@ final class ConfigEdit {
             return;
         }
         ConfigVersion version = next.version();
+        Ownership ownership = entry.ownership();
+        if (ownership != null) {
+            changed.put(key, entry.withRollout(next).withOwnership(ownership.after(version, outcome.kind())));
+        }
         if (outcome.kind() == Rollout.Outcome.Kind.PROMOTED) {
             ConfigChange change = new ConfigChange(
                     version.change().author(),
@@ -315,7 +319,13 @@ final class ConfigEdit {
     private void own(ConfigCommand.Own own) {
         ConfigEntry entry = present(own.key());
         check(own.key(), present(entry, ""), own.condition());
-        if (entry != null && entry.isRollingOut()) {
+        long claimed = own.ownership() == null ? 0 : own.ownership().rollout();
+        if (claimed != 0) {
+            Rollout running = entry == null ? null : entry.runningRollout();
+            if (running == null || running.revision() != claimed) {
+                throw hasChanged(own.key());
+            }
+        } else if (entry != null && entry.isRollingOut()) {
             throw RegistryException.aborted(isRunning(own.key()));
         }
         if (entry != null) {

@@ -240,11 +240,12 @@ public final class ConfigMapper {
         return StoredOwnership.newBuilder()
                 .setOwner(ownership.owner())
                 .setSha256(ownership.sha256())
+                .setRollout(ownership.rollout())
                 .build();
     }
 
     private static Ownership ownership(StoredOwnership stored) {
-        return new Ownership(stored.getOwner(), stored.getSha256());
+        return new Ownership(stored.getOwner(), stored.getSha256(), stored.getRollout());
     }
 
     public static StoredConfigQuota stored(ConfigQuota quota) {

@@ -142,6 +142,7 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredOwnershipChange.key", 3),
             Map.entry("roster.storage.v1.StoredOwnershipChange.ownership", 3),
             Map.entry("roster.storage.v1.StoredOwnershipChange.condition", 3),
+            Map.entry("roster.storage.v1.StoredOwnership.rollout", 4),
             Map.entry("roster.storage.v1.StoredCommand.revoke_logins", 4),
             Map.entry("roster.storage.v1.Record.revocation", 4),
             Map.entry("roster.storage.v1.StoredCommand.set_members", 4),

@@ -17,15 +17,19 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.Ownership;
+import io.roster.server.config.Rollout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one apply would do. It compares three contents: the file, the current one, and the one that was last applied.
- * Each command expects the revision that was compared. Used by one thread, which may wait for the disk.
+ * Each command expects the revision that was compared. Used by one thread at a time, which may wait for the disk.
  */
 final class ApplyPlan {
 
@@ -41,6 +45,12 @@ final class ApplyPlan {
 
     /** Check that the unchanged files still are. Otherwise two applies at once could leave a mix of two commits. */
     private final List<ConfigCommand> guards = new ArrayList<>();
+
+    /** The configurations that it publishes or deletes. */
+    private final Map<ConfigKey, AppliedConfig.Builder> changed = new LinkedHashMap<>();
+
+    /** Make running rollouts the owner's. Nothing else is executed while a file needs a rollout. */
+    private final List<ConfigCommand> claims = new ArrayList<>();
 
     private int previousBytes;
 
@@ -63,13 +73,16 @@ final class ApplyPlan {
         Ownership next = new Ownership(request.getOwner(), digest.sha256Text());
         AppliedConfig.Builder effect = newEffect(key, current);
         Ownership last = entry == null ? null : entry.ownership();
-        if (current != null && last != null && !last.owner().equals(next.owner()) && !request.getTakeOver()) {
+        if (last != null
+                && (current != null || last.rollout() != 0)
+                && !last.owner().equals(next.owner())
+                && !request.getTakeOver()) {
             conflict(effect, Conflict.CONFLICT_OTHER_OWNER, "its owner is " + last.owner());
         }
         if (entry != null && current != null && current.digest().equals(digest)) {
             keep(entry, next, effect);
         } else {
-            publish(key, entry, content, next, effect);
+            publish(key, entry, content, digest, effect);
         }
     }
 
@@ -81,6 +94,9 @@ final class ApplyPlan {
             commands.add(new ConfigCommand.Own(key, null, expecting(current)));
         }
         if (current == null) {
+            if (request.getPrune() && entry.isRollingOut()) {
+                checkRollout(entry, newEffect(key, null).setEffect(Effect.EFFECT_ORPHANED));
+            }
             return;
         }
         AppliedConfig.Builder effect = newEffect(key, current).setEffect(Effect.EFFECT_ORPHANED);
@@ -99,7 +115,39 @@ final class ApplyPlan {
         if (configs.all().heirs(key).findAny().isPresent()) {
             effect.addWarnings("other namespaces inherit it");
         }
+        changed.put(key, effect);
         commands.add(new ConfigCommand.Remove(key, "", expecting(current), change));
+    }
+
+    Set<ConfigKey> changedKeys() {
+        return changed.keySet();
+    }
+
+    /** Decides which files need a rollout, after all are added. In doubt, a file is not published. */
+    void addListeners(ListenerSearch.Result found) {
+        changed.forEach((key, effect) -> {
+            boolean hasListeners = found.listened().contains(key);
+            if (effect.getEffect() == Effect.EFFECT_DELETE) {
+                if (hasListeners || !found.doubt().isEmpty()) {
+                    effect.addWarnings("a deletion has no rollout; all listeners lose it at once");
+                }
+            } else if (hasListeners) {
+                effect.setNeedsRollout(true);
+            } else if (!effect.getNeedsRollout() && !found.doubt().isEmpty()) {
+                conflict(effect, Conflict.CONFLICT_LISTENERS_UNKNOWN, "it may have listeners: " + found.doubt());
+            }
+        });
+    }
+
+    List<ConfigKey> keysToRollOut() {
+        return changed.entrySet().stream()
+                .filter(each -> each.getValue().getNeedsRollout())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    List<ConfigCommand> claims() {
+        return claims;
     }
 
     List<AppliedConfig> effects() {
@@ -142,7 +190,11 @@ final class ApplyPlan {
     }
 
     private void publish(
-            ConfigKey key, @Nullable ConfigEntry entry, byte[] content, Ownership next, AppliedConfig.Builder effect) {
+            ConfigKey key,
+            @Nullable ConfigEntry entry,
+            byte[] content,
+            ContentDigest digest,
+            AppliedConfig.Builder effect) {
         ConfigVersion current = entry == null ? null : entry.current();
         effect.setEffect(current == null ? Effect.EFFECT_ADD : Effect.EFFECT_REPLACE);
         ConfigAttributes.Patch attributes = checkSyntax(key, content, effect);
@@ -156,16 +208,52 @@ final class ApplyPlan {
         }
         ConfigCommand publish =
                 new ConfigCommand.Publish(key, "", null, content, attributes, expecting(current), change);
+        changed.put(key, effect);
         if (entry != null) {
-            checkRollout(entry, effect);
-            checkManualChange(entry, effect);
+            Rollout running = entry.runningRollout();
+            if (request.getWithRollouts()
+                    && running != null
+                    && running.version().digest().equals(digest)) {
+                claim(entry, running, effect);
+            } else {
+                checkRollout(entry, effect);
+                checkManualChange(entry, effect);
+                checkRolledBack(entry, digest, effect);
+            }
             if (!entry.grays().isEmpty()) {
                 effect.addWarnings("the clients of its canary versions keep those");
             }
         }
-        ConfigCommand own = new ConfigCommand.Own(key, next, Condition.NONE);
+        ConfigCommand own =
+                new ConfigCommand.Own(key, new Ownership(request.getOwner(), digest.sha256Text()), Condition.NONE);
         // Own needs an entry. It also fails if a rollout has started meanwhile, which Publish would end.
         commands.addAll(current == null ? List.of(own, publish, own) : List.of(own, publish));
+    }
+
+    /** The servers promote a rollout also after its command has ended. That must not look like a manual change. */
+    private void claim(ConfigEntry entry, Rollout running, AppliedConfig.Builder effect) {
+        effect.setNeedsRollout(true).setRunningRollout(running.revision());
+        Ownership last = entry.ownership();
+        String applied = last != null && (entry.current() != null || owns(entry)) ? last.sha256() : "";
+        Ownership next = new Ownership(request.getOwner(), applied, running.revision());
+        if (!next.equals(last)) {
+            claims.add(new ConfigCommand.Own(entry.key(), next, expecting(entry.current())));
+        }
+    }
+
+    private void checkRolledBack(ConfigEntry entry, ContentDigest digest, AppliedConfig.Builder effect) {
+        FailedRollout failed = FailedRollout.of(entry, digest);
+        if (failed == null) {
+            return;
+        }
+        // It may have no listeners because it has crashed them.
+        effect.setNeedsRollout(request.getWithRollouts());
+        if (!request.getOverwrite() && !(request.getWithRollouts() && failed.mayBeRepeated())) {
+            conflict(effect, Conflict.CONFLICT_ROLLED_BACK, failed.problem());
+        }
+        if (effect.getConflict() != Conflict.CONFLICT_ROLLED_BACK) {
+            effect.addWarnings(failed.problem());
+        }
     }
 
     private ConfigAttributes.Patch checkSyntax(ConfigKey key, byte[] content, AppliedConfig.Builder effect) {

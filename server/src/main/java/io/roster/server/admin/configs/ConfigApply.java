@@ -5,6 +5,7 @@ package io.roster.server.admin.configs;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
 import io.roster.proto.v1.ConfigFile;
+import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigCommand;
@@ -12,6 +13,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.durable.ClusterFeature;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
  * Makes the configurations of an owner equal to its files, in one command. It is a call of its own, since an older
  * server would ignore new fields of an import. Thread: any that may work for long.
  */
-public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
+public final class ConfigApply {
 
     /** In characters. */
     public static final int MAX_OWNER = 256;
@@ -38,6 +40,18 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
 
     /** Of the files, and of the configurations without one. They make one entry of the Raft log. */
     private static final int MAX_CONFIGS = 10_000;
+
+    private final AdminContext context;
+    private final ConfigOperations configs;
+    private final ConfigChecks checks;
+    private final ListenerSearch listeners;
+
+    public ConfigApply(AdminContext context, ConfigOperations configs, ConfigChecks checks) {
+        this.context = context;
+        this.configs = configs;
+        this.checks = checks;
+        this.listeners = new ListenerSearch(context, configs);
+    }
 
     /** Answers a request whose namespace is checked already. */
     public CompletableFuture<ApplyConfigsResponse> apply(Caller caller, String namespace, ApplyConfigsRequest request) {
@@ -50,6 +64,7 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         Map<ConfigKey, byte[]> files = files(caller, role, namespace, request.getFilesList());
         ApplyConfigsResponse.Builder response = ApplyConfigsResponse.newBuilder()
                 .setOwner(request.getOwner())
+                .setWithRollouts(request.getWithRollouts())
                 .addAllWarnings(Sentences.texts(checks.namespaceWarnings(caller, namespace)));
         List<ConfigEntry> owned =
                 configs.all().ofNamespace(namespace).stream().filter(plan::owns).toList();
@@ -65,15 +80,49 @@ public record ConfigApply(ConfigOperations configs, ConfigChecks checks) {
         // One budget for all files, and a step for each.
         Work.execute(() -> files.forEach((key, content) -> Work.execute(() -> plan.addFile(key, content))));
         orphans.forEach(plan::addOrphan);
+        if (!request.getWithRollouts()) {
+            return finish(caller, namespace, request, plan, response);
+        }
+        checkMembersAreUpgraded();
+        return listeners
+                .find(plan.changedKeys())
+                .thenComposeAsync(
+                        found -> {
+                            plan.addListeners(found);
+                            return finish(caller, namespace, request, plan, response);
+                        },
+                        configs.transfers().imports());
+    }
+
+    /** Behind a load balancer, the caller's next request may reach any member. An older one would publish for all. */
+    private void checkMembersAreUpgraded() {
+        int version = context.server().durableLog().get().clusterVersion();
+        if (!context.members().all().isEmpty() && !ClusterFeature.APPLY_WITH_ROLLOUTS.isIn(version)) {
+            throw RegistryException.precondition("nothing was applied: a member may be too old for an apply with"
+                    + " rollouts (see roster members). Upgrade and start all members, or use rollout start");
+        }
+    }
+
+    private CompletableFuture<ApplyConfigsResponse> finish(
+            Caller caller,
+            String namespace,
+            ApplyConfigsRequest request,
+            ApplyPlan plan,
+            ApplyConfigsResponse.Builder response) {
         response.addAllConfigs(plan.effects()).setRejected(plan.hasConflict());
-        List<ConfigCommand> commands = plan.commands();
-        if (request.getCheckOnly() && !plan.hasConflict()) {
-            configs.all().checkQuotas(commands);
+        if (plan.hasConflict()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        if (request.getCheckOnly()) {
+            configs.all().checkQuotas(plan.commands());
             return configs.secretChecks()
-                    .dryRun(caller, new ConfigCommand.Batch(commands))
+                    .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
                     .thenApply(accepted -> response.build());
         }
-        if (plan.hasConflict() || commands.isEmpty()) {
+        List<ConfigKey> toRollOut = plan.keysToRollOut();
+        toRollOut.forEach(key -> configs.authorize(caller, Role.OPERATE, key, ACTION));
+        List<ConfigCommand> commands = toRollOut.isEmpty() ? plan.commands() : plan.claims();
+        if (commands.isEmpty()) {
             return CompletableFuture.completedFuture(response.build());
         }
         boolean makesRevision = !commands.stream().allMatch(ConfigCommand.Own.class::isInstance);

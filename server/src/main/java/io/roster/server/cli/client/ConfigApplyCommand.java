@@ -8,9 +8,12 @@ import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
+import io.roster.proto.v1.ConfigKey;
 import io.roster.server.cli.client.ConfigDirectory.UsualFile;
+import io.roster.server.config.Steps;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.config.archive.FileFilter;
+import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -58,7 +61,9 @@ final class ConfigApplyCommand extends ServerCommand {
                     + " the repository, else the host and its absolute path.")
     private @Nullable String owner;
 
-    @Option(names = "--overwrite", description = "Replace or delete manual changes.")
+    @Option(
+            names = "--overwrite",
+            description = "Replace or delete manual changes, and publish content that was rolled back.")
     private boolean overwrites;
 
     @Option(names = "--take-over", description = "Take over the files' configurations from another owner.")
@@ -76,8 +81,19 @@ final class ConfigApplyCommand extends ServerCommand {
     @Option(names = "--force", description = "Publish even if the syntax is invalid.")
     private boolean isForced;
 
+    @Option(
+            names = "--rollout",
+            paramLabel = "STEPS",
+            description = "Roll out each changed file that has listeners in these steps, such as 5%%:10m,100%%:10m, one"
+                    + " file after another. Then make the other changes. Exits with 3 if a rollout is rolled back.")
+    private @Nullable String steps;
+
+    @Mixin
+    private final RolloutOptions rollout = new RolloutOptions();
+
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
+        String checkedSteps = checkedSteps();
         ConfigDirectory files = ConfigDirectory.read(directory, group(), usual -> appliedBefore(server, usual));
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
@@ -88,10 +104,37 @@ final class ConfigApplyCommand extends ServerCommand {
         if (prunes && !gaps.isEmpty()) {
             checkNothingToPrune(server, files, gaps);
         }
-        ApplyConfigsResponse result =
-                send(server, request(files).setPrune(prunes && gaps.isEmpty()).build());
+        ApplyConfigsRequest.Builder request = request(files).setPrune(prunes && gaps.isEmpty());
+        // An older server would ignore the rollouts, so they begin with a dry run.
+        ApplyConfigsResponse result = send(
+                server, request.setCheckOnly(isDryRun || checkedSteps != null).build());
+        show(result, files, out);
+        if (checkedSteps == null || isDryRun || result.getRejected()) {
+            conclude(result, out);
+        } else {
+            out.flush();
+            request.setCheckOnly(false).setWithPreviousContents(false);
+            new ApplyRollouts(this, rollout, checkedSteps, request.build(), out).run(result);
+        }
+    }
+
+    /** Null without rollouts. Malformed steps are an error even if no file needs them yet. */
+    private @Nullable String checkedSteps() {
+        if (steps == null && rollout.areGiven()) {
+            throw invocation.wrong("the options of a rollout need --rollout");
+        }
+        try {
+            return steps == null ? null : Steps.of(steps).text();
+        } catch (RegistryException malformed) {
+            throw new CommandException(malformed.text());
+        }
+    }
+
+    private void show(ApplyConfigsResponse result, ConfigDirectory files, PrintWriter out) {
         result.getWarningsList().forEach(invocation::warn);
-        Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
+        Table table = steps == null
+                ? new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM")
+                : new Table("GROUP", "CONFIG", "EFFECT", "ROLLOUT", "PROBLEM");
         for (AppliedConfig each : result.getConfigsList()) {
             each.getWarningsList().forEach(warning -> invocation.warn(name(each) + ": " + warning));
             if (!isForced
@@ -100,14 +143,24 @@ final class ConfigApplyCommand extends ServerCommand {
                     && each.getEffect() != Effect.EFFECT_DELETE) {
                 invocation.warn(name(each) + ": the syntax was not checked");
             }
-            table.row(
-                    each.getKey().getGroup(), each.getKey().getDataId(), Table.words(each.getEffect()), problem(each));
+            ConfigKey key = each.getKey();
+            if (steps == null) {
+                table.row(key.getGroup(), key.getDataId(), Table.words(each.getEffect()), problem(each));
+            } else {
+                table.row(key.getGroup(), key.getDataId(), Table.words(each.getEffect()), rollout(each), problem(each));
+            }
         }
         if (!isJson() && !hidesContents) {
             printDiffs(result, files, out);
         }
         print(result, table, out);
-        conclude(result, out);
+    }
+
+    private static String rollout(AppliedConfig config) {
+        if (config.getNeedsRollout()) {
+            return config.getRunningRollout() == 0 ? "yes" : "running";
+        }
+        return isChange(config) && config.getProblem().isEmpty() ? "no" : "";
     }
 
     /** The variable ROSTER_GROUP must not merge the directory's groups. */
@@ -146,7 +199,7 @@ final class ConfigApplyCommand extends ServerCommand {
         ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
                 .setNamespace(namespace.name)
                 .setOwner(owner())
-                .setCheckOnly(isDryRun)
+                .setWithRollouts(steps != null)
                 .setOverwrite(overwrites)
                 .setTakeOver(takesOver)
                 .setForce(isForced)
@@ -162,7 +215,11 @@ final class ConfigApplyCommand extends ServerCommand {
 
     static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
         try {
-            return server.configs().apply(request);
+            ApplyConfigsResponse response = server.configs().apply(request);
+            if (request.getWithRollouts() && !response.getWithRollouts()) {
+                throw new CommandException("the server is too old for --rollout; upgrade it, or use rollout start");
+            }
+            return response;
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandException("the server is too old for config apply; upgrade it, or use config import");
@@ -175,17 +232,19 @@ final class ConfigApplyCommand extends ServerCommand {
         return config.getKey().getGroup() + '/' + config.getKey().getDataId();
     }
 
-    private static String problem(AppliedConfig config) {
+    static String problem(AppliedConfig config) {
         return config.getProblem()
                 + switch (config.getConflict()) {
                     case CONFLICT_MANUAL_CHANGE -> "; update the directory, or use --overwrite";
                     case CONFLICT_OTHER_OWNER -> "; use that --owner if this is the same directory, or --take-over";
                     case CONFLICT_SYNTAX -> "; fix it, or use --force";
+                    case CONFLICT_ROLLED_BACK -> "; fix the file, or use --overwrite";
+                    case CONFLICT_LISTENERS_UNKNOWN -> "; repeat the apply later, or without --rollout";
                     default -> "";
                 };
     }
 
-    private static boolean isChange(AppliedConfig config) {
+    static boolean isChange(AppliedConfig config) {
         return List.of(Effect.EFFECT_ADD, Effect.EFFECT_REPLACE, Effect.EFFECT_DELETE)
                 .contains(config.getEffect());
     }

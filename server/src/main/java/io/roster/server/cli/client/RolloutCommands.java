@@ -15,14 +15,11 @@ import io.roster.proto.v1.ResumeRolloutRequest;
 import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
-import io.roster.server.config.Steps;
-import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +30,7 @@ final class RolloutCommands {
 
     private RolloutCommands() {}
 
-    private static RolloutExclusion exclusion(String typed) {
+    static RolloutExclusion exclusion(String typed) {
         return typed.startsWith(USER_PREFIX)
                 ? RolloutExclusion.newBuilder()
                         .setUser(typed.substring(USER_PREFIX.length()))
@@ -115,11 +112,8 @@ final class RolloutCommands {
                 description = "Start only if this is the current revision; 0 if the configuration must not exist.")
         private @Nullable Long expectedRevision;
 
-        @Option(
-                names = "--exclude",
-                paramLabel = "CLIENT",
-                description = "A client to leave out, as in rollout exclude. Repeatable.")
-        private List<String> excluded = new ArrayList<>();
+        @Mixin
+        private final RolloutOptions options = new RolloutOptions();
 
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
@@ -150,25 +144,11 @@ final class RolloutCommands {
                     .setMessage(message);
             if (expectedRevision != null) {
                 publish.setExpectedRevision(expectedRevision);
-            } else if (!excluded.isEmpty()) {
+            } else if (options.areGiven()) {
                 // An older server would ignore the exclusions, but it rejects this field.
                 publish.setExpectedRevision(current.getRevision());
             }
-            return StartRolloutRequest.newBuilder()
-                    .setPublish(publish)
-                    .setSteps(canonicalSteps())
-                    .addAllExclusions(
-                            excluded.stream().map(RolloutCommands::exclusion).toList())
-                    .build();
-        }
-
-        /** Older servers read only this form. The server reports malformed steps. */
-        private String canonicalSteps() {
-            try {
-                return steps.isEmpty() ? steps : Steps.of(steps).text();
-            } catch (RegistryException malformed) {
-                return steps;
-            }
+            return options.request(publish, steps);
         }
     }
 

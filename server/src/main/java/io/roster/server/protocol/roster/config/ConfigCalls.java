@@ -80,9 +80,10 @@ public final class ConfigCalls {
                 ConfigGrpc.getImportMethod(),
                 configs.transfers().imports(),
                 new ImportCall(configs, checks, context.decoder())::run);
+        ConfigApply apply = new ConfigApply(context.shared().admin(), configs, checks);
         methods.slow(ConfigGrpc.getApplyMethod(), configs.transfers().imports(), (request, caller) -> {
             String namespace = context.decoder().limits().namespace(request.getNamespace());
-            return new ConfigApply(configs, checks).apply(caller, namespace, request);
+            return apply.apply(caller, namespace, request);
         });
         new ConfigTransferCalls(configs, context.decoder()).addTo(methods);
         new RolloutCalls(
