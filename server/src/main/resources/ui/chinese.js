@@ -633,6 +633,7 @@ export const chinese = {
   'delivered': '已送达',
   'deregistered': '已注销',
   'did not return': '未恢复',
+  'stopped early': '过早停止',
   'differ, or were not compared yet': '项不同或尚未比较',
   'difference': '差异',
   'differs': '不同',

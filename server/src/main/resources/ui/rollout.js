@@ -16,6 +16,7 @@ const failureKinds = {
   KIND_CRASH_LOOP: t('crash loop'),
   KIND_LOST: t('did not return'),
   KIND_UNHEALTHY: t('unhealthy'),
+  KIND_STOPPED_EARLY: t('stopped early'),
 };
 
 const exclusion = (typed) => (typed.startsWith('user:') ? { user: typed.slice('user:'.length) } : { client: typed });

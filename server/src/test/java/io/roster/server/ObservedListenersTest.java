@@ -26,6 +26,7 @@ import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.ListeningClient;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Steps;
 import io.roster.server.core.model.ServiceName;
@@ -35,6 +36,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,7 @@ class ObservedListenersTest extends Sites {
                         "new".getBytes(UTF_8),
                         ConfigAttributes.Patch.NONE,
                         Steps.of("5%:1h"),
+                        Rollout.Criteria.DEFAULT,
                         Rollout.Progress.NONE,
                         ConfigCommand.Condition.NONE,
                         configs.changeOfServer("test", "")))
@@ -75,9 +78,8 @@ class ObservedListenersTest extends Sites {
         ConfigOperations configs = site.admin().configs();
         Rollout running =
                 Objects.requireNonNull(configs.all().rollingOut().get(0).runningRollout());
-        List<Rollout.Place> places = Stream.of(clients)
-                .map(each -> new Rollout.Place(
-                        each, 1, "", List.of(), List.of(), 0, Rollout.Presence.PRESENT, true, 0, 0, ""))
+        List<Place> places = Stream.of(clients)
+                .map(each -> new Place(each, 1, "", List.of(), List.of(), 0, Place.Presence.PRESENT, Set.of()))
                 .toList();
         configs.execute(new ConfigCommand.UpdateRollout(
                         KEY, running, running.progress().withStep(0, 1).withPlaces(places), null))

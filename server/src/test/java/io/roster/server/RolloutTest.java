@@ -77,11 +77,17 @@ class RolloutTest extends Sites {
     }
 
     @Test
-    void programsThatEndAtOnceWithdrawItAndTheOthersNeverGetIt() throws Exception {
+    void aCrashRollsItBackAndTheOtherClientsNeverGetIt() throws Exception {
         Site site = site("one");
         List<Program> programs = programs(site, 20);
 
         start(site, DEADLY, "5%:5s,100%:1h");
+        eventually(() -> assertThat(status(site).getReason()).contains("has lost its connection"));
+        Program crashed = programs.stream()
+                .filter(each -> each.contents().contains(DEADLY))
+                .findAny()
+                .orElseThrow();
+        opened(new Program(site, crashed.host, "orders")).watches("a", "another content");
 
         assertThat(awaitEnd(site, Rollout.State.STATE_WITHDRAWN)).contains("orders");
         assertThat(status(site).getOutcome()).isEqualTo(Rollout.Outcome.OUTCOME_ROLLED_BACK);
@@ -335,9 +341,11 @@ class RolloutTest extends Sites {
                 .watches("a", DEADLY)
                 .awaitContent("new");
 
-        eventually(() -> assertThat(status(site).getReason()).contains("has restarted"));
+        eventually(() -> assertThat(status(site).getReason()).isEmpty());
         assertThat(status(site).getState()).isEqualTo(Rollout.State.STATE_RUNNING);
-        assertThat(status(site).getFailuresList()).isEmpty();
+        assertThat(status(site).getFailuresList())
+                .extracting(RolloutFailure::getKind)
+                .isSubsetOf(RolloutFailure.Kind.KIND_STOPPED_EARLY);
     }
 
     private static List<ProxiedProgram> watches(Site site, int count) {

@@ -8,32 +8,24 @@ import java.util.List;
 import java.util.Set;
 
 /** The places of a rollout, indexed so that a read takes constant time. Immutable. */
-final class ChosenClients extends AbstractList<Rollout.Place> {
+final class ChosenClients extends AbstractList<Place> {
 
-    private final List<Rollout.Place> places;
+    private final List<Place> places;
     private final Set<Rollout.Exclusion> exclusions;
     private final Set<ListenerIdentity> clients = new HashSet<>();
 
-    /** The places that a successor may take, without their processes. */
-    private final Set<ListenerIdentity> vacant = new HashSet<>();
-
-    ChosenClients(List<Rollout.Place> places, List<Rollout.Exclusion> exclusions) {
+    ChosenClients(List<Place> places, List<Rollout.Exclusion> exclusions) {
         this.places = List.copyOf(places);
         this.exclusions = Set.copyOf(exclusions);
-        for (Rollout.Place place : places) {
-            if (excludes(place.client())) {
-                continue;
-            }
-            clients.add(place.client());
-            if (place.isVacant() && place.isAlone() && !place.client().process().isEmpty()) {
-                vacant.add(place.client().withoutProcess());
+        for (Place place : places) {
+            if (place.isHeld() && !excludes(place.client())) {
+                clients.add(place.client());
             }
         }
     }
 
     boolean includes(ListenerIdentity client) {
-        return clients.contains(client)
-                || (!client.process().isEmpty() && vacant.contains(client.withoutProcess()) && !excludes(client));
+        return clients.contains(client);
     }
 
     boolean excludes(ListenerIdentity client) {
@@ -43,11 +35,11 @@ final class ChosenClients extends AbstractList<Rollout.Place> {
     }
 
     boolean includesSameAs(ChosenClients other) {
-        return clients.equals(other.clients) && vacant.equals(other.vacant) && exclusions.equals(other.exclusions);
+        return clients.equals(other.clients) && exclusions.equals(other.exclusions);
     }
 
     @Override
-    public Rollout.Place get(int index) {
+    public Place get(int index) {
         return places.get(index);
     }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.RolloutText;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +79,7 @@ public sealed interface ConfigCommand {
             byte[] content,
             ConfigAttributes.Patch attributes,
             Steps steps,
+            Rollout.Criteria criteria,
             Rollout.Progress progress,
             Condition condition,
             ConfigChange change)
@@ -103,6 +107,43 @@ public sealed interface ConfigCommand {
         @Override
         public @Nullable ConfigChange change() {
             return outcome == null ? null : outcome.change();
+        }
+    }
+
+    /**
+     * Gives a starting client a place in the running rollout with this revision. Many may start at once, so this needs
+     * no serial.
+     *
+     * @param from the client whose place it takes; null for a new place in a step of 100 %
+     */
+    record TakePlace(
+            ConfigKey key,
+            long revision,
+            Place place,
+            @Nullable ListenerIdentity from) implements ConfigCommand {
+
+        /** The progress afterwards; ABORTED if the place is not available any more. */
+        Rollout.Progress applyTo(Rollout running) {
+            List<Place> places = new ArrayList<>();
+            boolean isAvailable = from == null && running.step().percent() == 100;
+            for (Place each : running.progress().places()) {
+                if (each.client().equals(from) && !each.has(Place.Mark.DISPLACED)) {
+                    isAvailable = true;
+                    if (!each.isFree()) {
+                        places.add(each.with(Place.Mark.DISPLACED));
+                    }
+                } else {
+                    places.add(each);
+                }
+            }
+            if (!isAvailable
+                    || running.revision() != revision
+                    || running.progress().pause() != null
+                    || places.stream().anyMatch(each -> each.client().equals(place.client()))) {
+                throw RegistryException.aborted(RolloutText.ROLLOUT_CHANGED.of(key));
+            }
+            places.add(place);
+            return running.progress().withPlaces(places);
         }
     }
 

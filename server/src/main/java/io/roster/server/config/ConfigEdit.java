@@ -66,6 +66,8 @@ final class ConfigEdit {
             start(start);
         } else if (command instanceof ConfigCommand.UpdateRollout update) {
             update(update);
+        } else if (command instanceof ConfigCommand.TakePlace take) {
+            takePlace(take);
         } else if (command instanceof ConfigCommand.MigrateRollout migrate) {
             migrate(migrate);
         } else if (command instanceof ConfigCommand.Own own) {
@@ -205,7 +207,13 @@ final class ConfigEdit {
         changed.put(
                 key,
                 entry.withRollout(new Rollout(
-                        entry.history().get(0), entry.currentRevision(), start.steps(), 0, start.progress(), null)));
+                        entry.history().get(0),
+                        entry.currentRevision(),
+                        start.steps(),
+                        start.criteria(),
+                        0,
+                        start.progress(),
+                        null)));
     }
 
     private static void checkStart(@Nullable ConfigEntry entry, ConfigCommand.StartRollout start) {
@@ -246,6 +254,17 @@ final class ConfigEdit {
         }
         checkProgress(running.steps(), update.progress());
         replace(entry, running.next(update.progress(), update.outcome()));
+    }
+
+    private void takePlace(ConfigCommand.TakePlace take) {
+        ConfigEntry entry = present(take.key());
+        Rollout running = entry == null ? null : entry.runningRollout();
+        if (entry == null || running == null) {
+            throw hasChanged(take.key());
+        }
+        Rollout.Progress next = take.applyTo(running);
+        checkProgress(running.steps(), next);
+        replace(entry, running.next(next, null));
     }
 
     private static RegistryException hasChanged(ConfigKey key) {

@@ -137,7 +137,7 @@ public record ConfigEntry(
         Rollout running = runningRollout();
         if (running != null) {
             digest += digest("#" + running.serial(), running.version());
-            for (Rollout.Place place : running.progress().places()) {
+            for (Place place : running.progress().places()) {
                 ListenerIdentity client = place.client();
                 digest += Digest.mix(Objects.hash(
                         running.revision(),

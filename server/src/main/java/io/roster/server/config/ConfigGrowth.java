@@ -47,6 +47,10 @@ record ConfigGrowth(String author, long bytes) {
                     .plus(ofProgress(state.find(start.key()), start.progress()));
         } else if (command instanceof ConfigCommand.UpdateRollout update && update.outcome() == null) {
             return ofProgress(state.find(update.key()), update.progress());
+        } else if (command instanceof ConfigCommand.TakePlace take) {
+            ConfigEntry entry = state.find(take.key());
+            Rollout running = entry == null ? null : entry.runningRollout();
+            return running == null ? NONE : ofProgress(entry, take.applyTo(running));
         } else if (command instanceof ConfigCommand.MigrateRollout migrate && migrate.revision() != 0) {
             return ofProgress(state.find(migrate.key()), migrate.progress());
         } else if (command instanceof ConfigCommand.Own own) {

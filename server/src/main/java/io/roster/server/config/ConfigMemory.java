@@ -84,6 +84,7 @@ final class ConfigMemory {
     private static long of(Rollout rollout) {
         Rollout.Outcome outcome = rollout.outcome();
         return of(rollout.progress())
+                + CHARACTER * rollout.criteria().failIf().length()
                 + (outcome == null
                         ? 0
                         : of(outcome.text())
@@ -93,17 +94,22 @@ final class ConfigMemory {
     /** The memory of a running rollout without its version. */
     static long of(Rollout.Progress progress) {
         long bytes = ROLLOUT;
-        for (Rollout.Place place : progress.places()) {
-            bytes += of(place.client()) + of(place.application()) + of(place.successorAddress());
-            for (String each : Iterables.concat(place.services(), place.sessions())) {
-                bytes += of(each);
-            }
+        for (Place place : progress.places()) {
+            bytes += of(place);
         }
         for (Rollout.Failure failure : progress.failures()) {
             bytes += of(failure.client()) + of(failure.application()) + of(failure.detail());
         }
         for (Rollout.Exclusion exclusion : progress.exclusions()) {
             bytes += of(exclusion.value());
+        }
+        return bytes;
+    }
+
+    static long of(Place place) {
+        long bytes = of(place.client()) + of(place.application());
+        for (String each : Iterables.concat(place.services(), place.sessions())) {
+            bytes += of(each);
         }
         return bytes;
     }

@@ -140,6 +140,32 @@ public final class ConfigState {
                 .toList();
     }
 
+    /** The entries with a running rollout that a client of a configuration may get, the nearest first. */
+    public List<ConfigEntry> rollingOut(ConfigKey key) {
+        if (rollouts.isEmpty()) {
+            return List.of();
+        }
+        return lineage.withAncestors(key.namespace()).stream()
+                .map(namespace -> entries.get(key.in(namespace)))
+                .filter(entry -> entry != null && entry.runningRollout() != null)
+                .toList();
+    }
+
+    /** Whether a rollout of a configuration takes precedence over the version that a client gets now. */
+    public boolean isOutranked(ResolvedConfig present, ConfigKey rollingOut) {
+        ConfigEntry entry = present.entry();
+        if (entry == null || present.version() == null) {
+            return true;
+        }
+        if (!entry.key().equals(rollingOut)) {
+            return lineage.withAncestors(rollingOut.namespace())
+                    .contains(entry.key().namespace());
+        }
+        GrayVersion released = ReleasedRollouts.running(entry);
+        return present.source() != Source.GRAY
+                || (released != null && released.version().revision() == present.revision());
+    }
+
     RunningRollouts rollouts() {
         return rollouts;
     }

@@ -43,6 +43,11 @@ public interface ConfigStore {
         return false;
     }
 
+    /** False beside a member of release 0.4, which cannot apply the progress that the present rules store. */
+    default boolean supportsRolloutRules() {
+        return true;
+    }
+
     /**
      * Applies a command. Its outcome comes when the change is on disk and every later read returns it; the revision of the
      * outcome is that of the change.

@@ -27,11 +27,6 @@ public record ListenerIdentity(String namespace, String user, String app, String
                 .substring(0, ID_LENGTH);
     }
 
-    /** What stays the same when the client restarts at its address. */
-    public ListenerIdentity withoutProcess() {
-        return new ListenerIdentity(namespace, user, app, address, "");
-    }
-
     /** The number of its characters. */
     int length() {
         return namespace.length() + user.length() + app.length() + address.length() + process.length();

@@ -79,6 +79,7 @@ public final class ReleasedRollouts {
                     gray.version(),
                     entry.currentRevision(),
                     steps,
+                    Rollout.Criteria.DEFAULT,
                     0,
                     Rollout.Progress.NONE.withStep(Math.max(0, begun - 1), 0),
                     null);
@@ -91,7 +92,14 @@ public final class ReleasedRollouts {
                                 each.revision() < end.revision() && each.gray().equals(end.gray()))
                         .findFirst()
                         .orElse(end);
-                return new Rollout(version, 0, steps, 0, Rollout.Progress.NONE, outcome(entry, version, end));
+                return new Rollout(
+                        version,
+                        0,
+                        steps,
+                        Rollout.Criteria.DEFAULT,
+                        0,
+                        Rollout.Progress.NONE,
+                        outcome(entry, version, end));
             }
         }
         return null;

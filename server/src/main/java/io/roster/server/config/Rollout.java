@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import io.roster.server.text.Sentence;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public record Rollout(
         ConfigVersion version,
         long baseRevision,
         Steps steps,
+        Criteria criteria,
         long serial,
         Progress progress,
         @Nullable Outcome outcome) {
@@ -33,27 +35,43 @@ public record Rollout(
     public static final int MAX_TEXT = 2_000;
 
     /**
+     * What else rolls it back.
+     *
+     * @param failIf a PromQL query; empty if there is none
+     * @param deadlineMs for each step; 0 for the default
+     */
+    public record Criteria(String failIf, long deadlineMs) {
+
+        public static final Criteria DEFAULT = new Criteria("", 0);
+    }
+
+    /**
      * The part of a rollout that changes while it runs.
      *
      * @param step the index of the present step
      * @param quota how many clients it may reach; 0 until that is fixed
+     * @param stepMs how long the step has run since then, without pauses; up to a minute behind
      * @param places the chosen clients; empty after the end
      * @param pause who paused it and why; null unless an operator did
      */
     public record Progress(
             int step,
             int quota,
+            long stepMs,
             List<Place> places,
             List<Failure> failures,
             List<Exclusion> exclusions,
             @Nullable ConfigChange pause) {
 
-        public static final Progress NONE = new Progress(0, 0, List.of(), List.of(), List.of(), null);
+        public static final Progress NONE = new Progress(0, 0, 0, List.of(), List.of(), List.of(), null);
 
         public Progress {
             exclusions = List.copyOf(exclusions);
             places = new ChosenClients(places, exclusions);
-            failures = List.copyOf(failures);
+            // They are stored in this order.
+            failures = failures.stream()
+                    .sorted(Comparator.comparing(each -> each.kind() == Failure.Kind.STOPPED_EARLY))
+                    .toList();
         }
 
         /** Whether a client gets the version of the rollout. */
@@ -70,66 +88,28 @@ public record Rollout(
         }
 
         public Progress withStep(int index, int itsQuota) {
-            return new Progress(index, itsQuota, places, failures, exclusions, pause);
+            return new Progress(index, itsQuota, index == step ? stepMs : 0, places, failures, exclusions, pause);
+        }
+
+        public Progress withStepMs(long next) {
+            return new Progress(step, quota, next, places, failures, exclusions, pause);
         }
 
         public Progress withPlaces(List<Place> next) {
-            return new Progress(step, quota, next, failures, exclusions, pause);
+            return new Progress(step, quota, stepMs, next, failures, exclusions, pause);
         }
 
         public Progress withFailures(List<Failure> next) {
-            return new Progress(step, quota, places, next, exclusions, pause);
+            return new Progress(step, quota, stepMs, places, next, exclusions, pause);
         }
 
         public Progress withExclusions(List<Exclusion> next) {
-            return new Progress(step, quota, places, failures, next, pause);
+            return new Progress(step, quota, stepMs, places, failures, next, pause);
         }
 
         public Progress withPause(@Nullable ConfigChange next) {
-            return new Progress(step, quota, places, failures, exclusions, next);
+            return new Progress(step, quota, stepMs, places, failures, exclusions, next);
         }
-    }
-
-    /**
-     * A chosen client. It gets the version also while its place is vacant.
-     *
-     * @param size how many clients have this identity
-     * @param application the name that it is judged under
-     * @param services where it had healthy instances when it was chosen
-     * @param sessions the IDs of its connections or its process
-     * @param isAlone whether its application has no other process at its address; then a new process there is its
-     *     successor, and gets the version while the place is vacant
-     * @param successorAddress where a new client waits to take the vacant place; empty if none does
-     */
-    public record Place(
-            ListenerIdentity client,
-            int size,
-            String application,
-            List<String> services,
-            List<String> sessions,
-            long chosenMs,
-            Presence presence,
-            boolean isAlone,
-            int crashes,
-            int restarts,
-            String successorAddress) {
-
-        public Place {
-            services = List.copyOf(services);
-            sessions = List.copyOf(sessions);
-        }
-
-        public boolean isVacant() {
-            return presence != Presence.PRESENT;
-        }
-    }
-
-    /** Whether a chosen client listens, or how it left. The names are stored. */
-    public enum Presence {
-        PRESENT,
-        STOPPED,
-        BROKEN,
-        UNKNOWN
     }
 
     /** What happened to a chosen client. */
@@ -139,9 +119,11 @@ public record Rollout(
         public enum Kind {
             REJECTED,
             CRASHED,
+            /** Only in rollouts of release 0.4. */
             CRASH_LOOP,
             LOST,
-            UNHEALTHY
+            UNHEALTHY,
+            STOPPED_EARLY
         }
 
         public Failure {
@@ -209,7 +191,13 @@ public record Rollout(
     /** This rollout after an update, which ends it if there is an outcome. */
     public Rollout next(Progress next, @Nullable Outcome end) {
         return new Rollout(
-                version, baseRevision, steps, serial + 1, end == null ? next : next.withPlaces(List.of()), end);
+                version,
+                baseRevision,
+                steps,
+                criteria,
+                serial + 1,
+                end == null ? next : next.withPlaces(List.of()),
+                end);
     }
 
     private static Sentence truncated(Sentence text) {

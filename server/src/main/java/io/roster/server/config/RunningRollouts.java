@@ -26,6 +26,10 @@ final class RunningRollouts {
         return keys.stream();
     }
 
+    boolean isEmpty() {
+        return keys.isEmpty();
+    }
+
     void update(ConfigEntry entry) {
         if (entry.isRollingOut()) {
             keys.add(entry.key());

@@ -9,7 +9,8 @@ package io.roster.server.durable;
 public enum ClusterFeature {
     APPLY_WITH_ROLLOUTS(4, "config apply --rollout"),
     LOGIN_REVOCATION(4, "revoking logins"),
-    MEMBERS_IN_LOG(4, "keeping the members in the Raft log");
+    MEMBERS_IN_LOG(4, "keeping the members in the Raft log"),
+    ROLLOUT_RULES(4, "the present rules of canary rollouts");
 
     private final int version;
     private final String description;

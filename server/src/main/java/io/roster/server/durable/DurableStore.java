@@ -278,6 +278,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return !isShared || feature.isIn(commands.view().clusterVersion());
     }
 
+    @Override
+    public boolean supportsRolloutRules() {
+        return supports(ClusterFeature.ROLLOUT_RULES);
+    }
+
     /** What fails in the background. */
     public Stream<Problem> problems() {
         return commands.problems();

@@ -72,7 +72,7 @@ public final class Subjects {
             case ROLLBACK -> Stream.of(command.getRollback().getKey());
             case BATCH -> command.getBatch().getCommandsList().stream().flatMap(Subjects::keys);
             case UPDATE_ROLLOUT -> Stream.of(command.getUpdateRollout().getKey());
-            case QUOTA, START_ROLLOUT, MIGRATE_ROLLOUT, OWN, BODY_NOT_SET -> Stream.of();
+            case QUOTA, START_ROLLOUT, TAKE_PLACE, MIGRATE_ROLLOUT, OWN, BODY_NOT_SET -> Stream.of();
         };
     }
 

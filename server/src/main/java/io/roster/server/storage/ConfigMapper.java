@@ -131,6 +131,8 @@ public final class ConfigMapper {
             return stored.setStartRollout(RolloutMapper.stored(start)).build();
         } else if (command instanceof ConfigCommand.UpdateRollout update) {
             return stored.setUpdateRollout(RolloutMapper.stored(update)).build();
+        } else if (command instanceof ConfigCommand.TakePlace take) {
+            return stored.setTakePlace(RolloutMapper.stored(take)).build();
         } else if (command instanceof ConfigCommand.MigrateRollout migrate) {
             return stored.setMigrateRollout(RolloutMapper.stored(migrate)).build();
         } else if (command instanceof ConfigCommand.Own own) {
@@ -183,6 +185,7 @@ public final class ConfigMapper {
                         change(stored.getRollback().getChange()));
             case START_ROLLOUT -> RolloutMapper.command(stored.getStartRollout());
             case UPDATE_ROLLOUT -> RolloutMapper.command(stored.getUpdateRollout());
+            case TAKE_PLACE -> RolloutMapper.command(stored.getTakePlace());
             case MIGRATE_ROLLOUT -> RolloutMapper.command(stored.getMigrateRollout());
             case OWN -> own(stored.getOwn());
             case QUOTA -> new ConfigCommand.SetQuota(quota(stored.getQuota()));

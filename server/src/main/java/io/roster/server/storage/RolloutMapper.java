@@ -7,6 +7,7 @@ import io.roster.proto.storage.v1.StoredFailure;
 import io.roster.proto.storage.v1.StoredIdentity;
 import io.roster.proto.storage.v1.StoredOutcome;
 import io.roster.proto.storage.v1.StoredPlace;
+import io.roster.proto.storage.v1.StoredPlaceTaking;
 import io.roster.proto.storage.v1.StoredProgress;
 import io.roster.proto.storage.v1.StoredRollout;
 import io.roster.proto.storage.v1.StoredRolloutMigration;
@@ -16,10 +17,13 @@ import io.roster.proto.storage.v1.StoredSentence;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Steps;
 import io.roster.server.text.Sentence;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts between rollouts and their stored messages. Stateless; thread: any. */
 final class RolloutMapper {
@@ -31,6 +35,8 @@ final class RolloutMapper {
                 .setPublish(ConfigMapper.stored(new ConfigCommand.Publish(
                         start.key(), "", null, start.content(), start.attributes(), start.condition(), start.change())))
                 .setSteps(start.steps().text())
+                .setFailIf(start.criteria().failIf())
+                .setDeadlineMs(start.criteria().deadlineMs())
                 .setProgress(stored(start.progress()))
                 .build();
     }
@@ -42,6 +48,7 @@ final class RolloutMapper {
                 publish.content(),
                 publish.attributes(),
                 steps(stored.getSteps()),
+                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs()),
                 progress(stored.getProgress()),
                 publish.condition(),
                 publish.change());
@@ -68,6 +75,25 @@ final class RolloutMapper {
                 stored.hasOutcome() ? outcome(stored.getOutcome()) : null);
     }
 
+    static StoredPlaceTaking stored(ConfigCommand.TakePlace take) {
+        StoredPlaceTaking.Builder stored = StoredPlaceTaking.newBuilder()
+                .setKey(ConfigMapper.stored(take.key()))
+                .setRevision(take.revision())
+                .setPlace(stored(take.place()));
+        if (take.from() != null) {
+            stored.setFrom(stored(take.from()));
+        }
+        return stored.build();
+    }
+
+    static ConfigCommand command(StoredPlaceTaking stored) {
+        return new ConfigCommand.TakePlace(
+                ConfigMapper.key(stored.getKey()),
+                stored.getRevision(),
+                place(stored.getPlace()),
+                stored.hasFrom() ? identity(stored.getFrom()) : null);
+    }
+
     static StoredRolloutMigration stored(ConfigCommand.MigrateRollout migrate) {
         return StoredRolloutMigration.newBuilder()
                 .setKey(ConfigMapper.stored(migrate.key()))
@@ -86,6 +112,8 @@ final class RolloutMapper {
                 .setVersion(ConfigMapper.stored(rollout.version()))
                 .setBaseRevision(rollout.baseRevision())
                 .setSteps(rollout.steps().text())
+                .setFailIf(rollout.criteria().failIf())
+                .setDeadlineMs(rollout.criteria().deadlineMs())
                 .setSerial(rollout.serial())
                 .setProgress(stored(rollout.progress()));
         if (rollout.outcome() != null) {
@@ -108,6 +136,7 @@ final class RolloutMapper {
                         : ConfigMapper.inForce(history, stored.getVersion().getRevision()),
                 stored.getBaseRevision(),
                 steps,
+                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs()),
                 stored.getSerial(),
                 progress,
                 stored.hasOutcome() ? outcome(stored.getOutcome()) : null);
@@ -122,12 +151,16 @@ final class RolloutMapper {
     }
 
     private static StoredProgress stored(Rollout.Progress progress) {
-        StoredProgress.Builder stored =
-                StoredProgress.newBuilder().setStep(progress.step()).setQuota(progress.quota());
+        StoredProgress.Builder stored = StoredProgress.newBuilder()
+                .setStep(progress.step())
+                .setQuota(progress.quota())
+                .setStepMs(progress.stepMs());
         progress.places().forEach(place -> stored.addPlaces(stored(place)));
         for (Rollout.Failure failure : progress.failures()) {
-            StoredFailure.Builder each = stored.addFailuresBuilder()
-                    .setClient(stored(failure.client()))
+            StoredFailure.Builder each = failure.kind() == Rollout.Failure.Kind.STOPPED_EARLY
+                    ? stored.addEarlyStopsBuilder()
+                    : stored.addFailuresBuilder();
+            each.setClient(stored(failure.client()))
                     .setApplication(failure.application())
                     .setKind(failure.kind().name())
                     .setDetail(failure.detail().text());
@@ -148,15 +181,18 @@ final class RolloutMapper {
         return new Rollout.Progress(
                 stored.getStep(),
                 stored.getQuota(),
+                stored.getStepMs(),
                 stored.getPlacesList().stream().map(RolloutMapper::place).toList(),
-                stored.getFailuresList().stream().map(RolloutMapper::failure).toList(),
+                Stream.concat(stored.getFailuresList().stream(), stored.getEarlyStopsList().stream())
+                        .map(RolloutMapper::failure)
+                        .toList(),
                 stored.getExclusionsList().stream()
                         .map(RolloutMapper::exclusion)
                         .toList(),
                 stored.hasPause() ? ConfigMapper.change(stored.getPause()) : null);
     }
 
-    private static StoredPlace stored(Rollout.Place place) {
+    private static StoredPlace stored(Place place) {
         return StoredPlace.newBuilder()
                 .setClient(stored(place.client()))
                 .setSize(place.size())
@@ -165,26 +201,22 @@ final class RolloutMapper {
                 .addAllSessions(place.sessions())
                 .setChosenMs(place.chosenMs())
                 .setPresence(place.presence().name())
-                .setAlone(place.isAlone())
-                .setCrashes(place.crashes())
-                .setRestarts(place.restarts())
-                .setSuccessorAddress(place.successorAddress())
+                .addAllMarks(place.marks().stream().map(Place.Mark::name).toList())
                 .build();
     }
 
-    private static Rollout.Place place(StoredPlace stored) {
-        return new Rollout.Place(
+    private static Place place(StoredPlace stored) {
+        return new Place(
                 identity(stored.getClient()),
                 stored.getSize(),
                 stored.getApplication(),
                 stored.getServicesList(),
                 stored.getSessionsList(),
                 stored.getChosenMs(),
-                StoredMapper.constant(Rollout.Presence.class, stored.getPresence()),
-                stored.getAlone(),
-                stored.getCrashes(),
-                stored.getRestarts(),
-                stored.getSuccessorAddress());
+                StoredMapper.constant(Place.Presence.class, stored.getPresence()),
+                stored.getMarksList().stream()
+                        .map(mark -> StoredMapper.constant(Place.Mark.class, mark))
+                        .collect(Collectors.toSet()));
     }
 
     private static Rollout.Failure failure(StoredFailure stored) {

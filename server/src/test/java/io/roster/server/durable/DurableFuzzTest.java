@@ -97,6 +97,7 @@ class DurableFuzzTest {
                                     new byte[] {'a'},
                                     ConfigAttributes.Patch.NONE,
                                     Steps.of(""),
+                                    new Rollout.Criteria("up == 0", 1),
                                     Rollout.Progress.NONE.withPause(CHANGE),
                                     ConfigCommand.Condition.NONE,
                                     CHANGE),

@@ -21,15 +21,16 @@ import io.roster.server.config.ContentStore;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Ownership;
+import io.roster.server.config.Place;
+import io.roster.server.config.Place.Presence;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
-import io.roster.server.config.Rollout.Place;
-import io.roster.server.config.Rollout.Presence;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
 import io.roster.server.core.command.DurableCommand.DeclareService;
@@ -47,8 +48,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,19 +108,37 @@ class DurableRolloutsTest {
     }
 
     @Test
-    void aSuccessorGetsTheVersionUnlessItIsExcludedOrAnotherUser() throws IOException {
+    void aStartingClientTakesAPlaceOnlyOnce() throws IOException {
         apply(start(DB));
-        Progress vacant = places(place(DB, CHOSEN, Presence.STOPPED));
-        update(vacant);
-        assertThat(read(DB, OTHER)).isEqualTo("ROLLOUT canary");
-        assertThat(read(DB, client("eve", "second"))).isEqualTo("OWN stable");
-        assertThat(read(DB, client("ann", ""))).isEqualTo("OWN stable");
+        ConfigCommand take = new ConfigCommand.TakePlace(
+                DB, rollout(DB).revision(), place(DB, OTHER, Presence.PRESENT), CHOSEN.identity(DB.namespace()));
 
-        update(vacant.withExclusions(List.of(
-                new Exclusion(Exclusion.Kind.CLIENT, OTHER.identity("test").id()))));
-        assertThat(read(DB, OTHER)).isEqualTo("OWN stable");
+        apply(take);
+
+        assertThat(format(take)).isEqualTo(4);
+        assertThat(read(DB, OTHER)).isEqualTo("ROLLOUT canary");
+        assertThat(read(DB, CHOSEN)).isEqualTo("OWN stable");
+        Place third = place(DB, client("ann", "third"), Presence.PRESENT);
+        for (ListenerIdentity from : Arrays.asList(CHOSEN.identity(DB.namespace()), null)) {
+            assertThatThrownBy(() ->
+                            apply(new ConfigCommand.TakePlace(DB, rollout(DB).revision(), third, from)))
+                    .hasMessageContaining("has changed meanwhile");
+        }
+    }
+
+    @Test
+    void aClientThatHasStoppedOrIsExcludedGetsTheStableVersion() throws IOException {
+        apply(start(DB));
+        Progress held = rollout(DB).progress();
+
+        update(places(place(DB, CHOSEN, Presence.STOPPED)));
+        assertThat(read(DB, CHOSEN)).isEqualTo("OWN stable");
+        update(places(place(DB, CHOSEN, Presence.BROKEN)));
         assertThat(read(DB, CHOSEN)).isEqualTo("ROLLOUT canary");
-        update(vacant.withExclusions(List.of(new Exclusion(Exclusion.Kind.USER, "ann"))));
+        update(held.withExclusions(List.of(
+                new Exclusion(Exclusion.Kind.CLIENT, CHOSEN.identity("test").id()))));
+        assertThat(read(DB, CHOSEN)).isEqualTo("OWN stable");
+        update(held.withExclusions(List.of(new Exclusion(Exclusion.Kind.USER, "ann"))));
         assertThat(read(DB, CHOSEN)).isEqualTo("OWN stable");
     }
 
@@ -239,9 +260,19 @@ class DurableRolloutsTest {
         Progress progress = new Progress(
                 1,
                 7,
-                List.of(place(DB, CHOSEN, Presence.BROKEN)),
-                List.of(new Failure(
-                        OTHER.identity("pr"), "billing", Failure.Kind.CRASHED, RolloutText.CRASH_LOOP.of(2))),
+                60_000,
+                List.of(place(DB, CHOSEN, Presence.BROKEN).with(Place.Mark.SETTLED)),
+                List.of(
+                        new Failure(
+                                OTHER.identity("pr"),
+                                "billing",
+                                Failure.Kind.STOPPED_EARLY,
+                                RolloutText.CANARY_STOPPED_EARLY.of()),
+                        new Failure(
+                                OTHER.identity("pr"),
+                                "billing",
+                                Failure.Kind.CRASHED,
+                                RolloutText.CANARY_CRASHED.of())),
                 List.of(new Exclusion(Exclusion.Kind.USER, "eve")),
                 change("lunch"));
         update(progress);
@@ -377,6 +408,7 @@ class DurableRolloutsTest {
                 "canary".getBytes(UTF_8),
                 ConfigAttributes.Patch.NONE,
                 STEPS,
+                Rollout.Criteria.DEFAULT,
                 places(place(key, CHOSEN, Presence.PRESENT)),
                 Condition.NONE,
                 change("a larger pool"));
@@ -429,10 +461,7 @@ class DurableRolloutsTest {
                 List.of("s1"),
                 500,
                 presence,
-                true,
-                2,
-                3,
-                "127.0.0.9");
+                Set.of());
     }
 
     private static Progress places(Place... places) {

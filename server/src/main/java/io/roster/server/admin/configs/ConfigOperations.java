@@ -263,6 +263,11 @@ public final class ConfigOperations {
         return Futures.<@Nullable Void>applied(ack -> store.execute(command, ack));
     }
 
+    /** See {@link ConfigStore#supportsRolloutRules}. */
+    public boolean supportsRolloutRules() {
+        return store.supportsRolloutRules();
+    }
+
     /** A new gray version has the attributes of the stable version, own or inherited, unless it names others. */
     ConfigCommand withAttributes(ConfigCommand command) {
         if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout.Failure;
-import io.roster.server.config.Rollout.Place;
 
 /**
  * The clients that are judged together.
@@ -12,11 +11,6 @@ import io.roster.server.config.Rollout.Place;
  * @param name what they report, else a service that they register; empty if neither is known
  */
 record Application(String namespace, String name) {
-
-    /** For a client whose instances are not known. */
-    static Application reportedBy(ListenerIdentity client) {
-        return new Application(client.namespace(), client.app());
-    }
 
     static Application of(Place place) {
         return new Application(place.client().namespace(), place.application());

@@ -4,149 +4,168 @@ package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.config.Delivery;
-import io.roster.server.config.Rollout;
-import io.roster.server.config.Rollout.Failure;
-import io.roster.server.config.Rollout.Place;
+import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
+import io.roster.server.config.Place.Mark;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The condition of a chosen client at one check, with its timers. Each member keeps its own in memory.
+ * The condition of a place at one check, with its timers. Each member keeps its own in memory.
  *
  * @param detail the condition in words, to follow the client's name
+ * @param seen its client when it last listened; null if this member has never seen it
  * @param conditionMs how long the condition has lasted
- * @param healthyMs how long its present process has been healthy with the content in this step
- * @param isDrained whether all its instances were drained when it last had any
+ * @param healthyMs how long the client has been healthy with the content in this step
+ * @param heldMs the same in all steps and pauses
  */
-record Canary(Place place, Condition condition, Sentence detail, long conditionMs, long healthyMs, boolean isDrained) {
+record Canary(
+        Place place,
+        Condition condition,
+        Sentence detail,
+        @Nullable ClientGroup seen,
+        long conditionMs,
+        long healthyMs,
+        long heldMs) {
 
+    /** The limit is how long a condition may last until it is a failure. */
     enum Condition {
-        HEALTHY,
+        HEALTHY(Long.MAX_VALUE),
         /** It has not received the content, or has not reported on it. */
-        PENDING,
+        PENDING(Long.MAX_VALUE),
+        /** It gets no calls, and another client of its application does. */
+        IDLE(Long.MAX_VALUE),
         /** More clients have its identity than were chosen. */
-        CROWDED,
-        UNHEALTHY,
-        /** It listens without one of its instances, as while it starts or stops. */
-        NOT_READY,
-        STOPPED,
-        BROKEN,
-        /** It has left, and nothing suggests that the content is the cause. */
-        MISSING
-    }
+        CROWDED(Long.MAX_VALUE),
+        FREE(Long.MAX_VALUE),
+        /** The place is free, and its service has no healthy instance. */
+        EMPTIED(Rules.RESTART_MS),
+        STARTING(Rules.STARTUP_MS),
+        UNHEALTHY(Rules.MOMENT_MS),
+        /** It listens without one of its instances, as while it stops. */
+        DEREGISTERED(Rules.RESTART_MS),
+        BROKEN(Rules.RETURN_MS),
+        /** It has lost its connection through its server. */
+        MISSING(Rules.RETURN_MS);
 
-    private Canary(Place place, Condition condition, Sentence detail) {
-        this(place, condition, detail, 0, 0, false);
-    }
+        private final long limitMs;
 
-    /** The present condition, with timers at zero. */
-    static Canary of(Place place, @Nullable ClientGroup group, Rollout rollout, long nowMs) {
-        if (place.isVacant() || group == null) {
-            return switch (place.presence()) {
-                case STOPPED -> new Canary(place, Condition.STOPPED, RolloutText.CANARY_STOPPED.of());
-                case BROKEN -> new Canary(place, Condition.BROKEN, RolloutText.CANARY_BROKEN.of());
-                case PRESENT, UNKNOWN -> new Canary(place, Condition.MISSING, RolloutText.CANARY_MISSING.of());
-            };
+        Condition(long limitMs) {
+            this.limitMs = limitMs;
         }
+
+        /** Whether the content may have harmed the client. */
+        boolean isDoubt() {
+            return this == UNHEALTHY || this == DEREGISTERED || this == BROKEN || this == MISSING;
+        }
+
+        /** Whether a member that is partitioned or has just started may have what is missing. */
+        boolean isExcusable() {
+            return this == MISSING || this == DEREGISTERED || this == EMPTIED;
+        }
+    }
+
+    /** What tells a client in a place from its successor with the same identity. */
+    record Id(ListenerIdentity client, long chosenMs) {
+
+        static Id of(Place place) {
+            return new Id(place.client(), place.chosenMs());
+        }
+    }
+
+    private Canary(Place place, Condition condition, Sentence detail, @Nullable ClientGroup seen) {
+        this(place, condition, detail, seen, 0, 0, 0);
+    }
+
+    /** A place whose client does not listen, with timers at zero. */
+    static Canary absent(Place place, Fleet fleet) {
+        return switch (place.presence()) {
+            case PRESENT -> new Canary(place, Condition.STARTING, RolloutText.CANARY_NOT_LISTENING.of(), null);
+            case BROKEN -> new Canary(place, Condition.BROKEN, RolloutText.CANARY_BROKEN.of(), null);
+            case UNKNOWN -> new Canary(place, Condition.MISSING, RolloutText.CANARY_NOT_BACK.of(), null);
+            case STOPPED ->
+                new Canary(
+                        place,
+                        fleet.emptied(place).isPresent() ? Condition.EMPTIED : Condition.FREE,
+                        RolloutText.CANARY_STOPPED.of(),
+                        null);
+        };
+    }
+
+    /** A place whose client listens, with timers at zero. */
+    static Canary present(Place place, ClientGroup group, Fleet fleet, long revision) {
         if (group.size() > place.size()) {
-            return new Canary(place, Condition.CROWDED, RolloutText.CANARY_CROWDED.of());
+            return new Canary(place, Condition.CROWDED, RolloutText.CANARY_CROWDED.of(), group);
         }
-        if (!group.has(rollout.revision())) {
-            return new Canary(place, Condition.PENDING, RolloutText.CANARY_BEHIND.of());
+        if (place.has(Mark.STARTING)) {
+            return new Canary(place, Condition.STARTING, RolloutText.CANARY_STARTING.of(), group);
         }
-        boolean isStarting = group.sinceMs() > place.chosenMs()
-                && nowMs - group.sinceMs() < Timeouts.of(rollout.step()).restartMs();
         for (String service : place.services()) {
-            List<Instance> instances = group.instances()
-                    .filter(each -> ClientGroup.service(each).equals(service))
-                    .toList();
+            List<Instance> instances = group.instancesOf(service);
             if (instances.isEmpty()) {
-                return new Canary(place, Condition.NOT_READY, RolloutText.CANARY_NOT_READY.of(service));
+                return new Canary(place, Condition.DEREGISTERED, RolloutText.CANARY_NOT_READY.of(service), group);
             }
-            for (Instance instance : instances) {
-                if (!instance.isHealthy()) {
-                    return new Canary(
-                            place,
-                            isStarting ? Condition.NOT_READY : Condition.UNHEALTHY,
-                            RolloutText.CANARY_UNHEALTHY.of(
-                                    instance.address(), instance.service().name()));
+            for (Instance each : instances) {
+                if (!each.isHealthy()) {
+                    Sentence detail = RolloutText.CANARY_UNHEALTHY.of(
+                            each.address(), each.service().name());
+                    return new Canary(place, Condition.UNHEALTHY, detail, group);
                 }
             }
         }
-        return group.listeners().stream().anyMatch(each -> each.delivery().state() == Delivery.State.PENDING)
-                ? new Canary(place, Condition.PENDING, RolloutText.CANARY_PENDING.of())
-                : new Canary(place, Condition.HEALTHY, Sentence.EMPTY);
+        if (!group.has(revision)) {
+            return new Canary(place, Condition.PENDING, RolloutText.CANARY_BEHIND.of(), group);
+        }
+        if (group.count(Delivery.State.PENDING) > 0) {
+            return new Canary(place, Condition.PENDING, RolloutText.CANARY_PENDING.of(), group);
+        }
+        return group.isDrained() && fleet.hasSpareInTraffic(Application.of(place))
+                ? new Canary(place, Condition.IDLE, RolloutText.CANARY_IDLE.of(), group)
+                : new Canary(place, Condition.HEALTHY, Sentence.EMPTY, group);
     }
 
     /**
      * Continues the timers of the previous check.
      *
      * @param elapsedMs the time since then
-     * @param stepMs the time that a client must stay healthy
+     * @param isExcused whether a fault of a server explains the condition
+     * @param isStepRunning whether the time counts for the step
      */
-    Canary after(Canary before, long elapsedMs, long stepMs, boolean isPaused) {
-        if (!place.sessions().equals(before.place.sessions())) {
-            // A process that restarts from its local cache looks like a reconnect, so only a completed time is kept.
-            boolean isKept = before.healthyMs >= stepMs
-                    && place.restarts() <= before.place.restarts()
-                    && place.crashes() <= before.place.crashes();
-            return withTimers(0, isKept ? before.healthyMs : 0);
-        }
-        long lastedMs = condition == before.condition ? before.conditionMs + elapsedMs : 0;
-        return switch (condition) {
-            case HEALTHY -> withTimers(lastedMs, before.healthyMs + (isPaused ? 0 : Math.min(lastedMs, elapsedMs)));
-            case UNHEALTHY, NOT_READY -> withTimers(lastedMs, 0);
-            default -> withTimers(lastedMs, before.healthyMs);
+    Canary after(Canary before, long elapsedMs, boolean isExcused, boolean isStepRunning) {
+        long lastedMs = condition == before.condition && !isExcused ? before.conditionMs + elapsedMs : 0;
+        long gainedMs =
+                condition == Condition.HEALTHY || condition == Condition.IDLE ? Math.min(lastedMs, elapsedMs) : 0;
+        long stepMs = switch (condition) {
+            case HEALTHY -> before.healthyMs + (isStepRunning ? gainedMs : 0);
+            case UNHEALTHY, DEREGISTERED, MISSING -> 0;
+            default -> before.healthyMs;
         };
+        return new Canary(
+                place,
+                condition,
+                detail,
+                seen == null ? before.seen : seen,
+                lastedMs,
+                stepMs,
+                before.heldMs + gainedMs);
     }
 
-    Canary withTimers(long lastedMs, long wasHealthyMs) {
-        return new Canary(place, condition, detail, lastedMs, wasHealthyMs, isDrained);
+    Canary with(Place next) {
+        return new Canary(next, condition, detail, seen, conditionMs, healthyMs, heldMs);
     }
 
-    Canary withDrains(@Nullable ClientGroup group, @Nullable Canary before) {
-        boolean wasDrained = before != null && before.isDrained;
-        boolean drained = (group == null || group.instances().findAny().isEmpty())
-                ? wasDrained
-                : group.instances().allMatch(Instance::isDrained);
-        return new Canary(place, condition, detail, conditionMs, healthyMs, drained);
-    }
-
-    /** An operator has drained it before it left, so its end says nothing about the content. */
-    boolean isRetired() {
-        return isDrained && place.isVacant();
+    /** Each step measures the health anew. */
+    Canary inNextStep() {
+        return new Canary(place, condition, detail, seen, conditionMs, 0, heldMs);
     }
 
     boolean hasPassed(long stepMs) {
         return condition == Condition.HEALTHY && healthyMs >= stepMs;
     }
 
-    /** Whether its problem has lasted too long. A lack of evidence never has. */
-    boolean isOverdue(Timeouts timeouts) {
-        if (isRetired()) {
-            return false;
-        }
-        return switch (condition) {
-            case UNHEALTHY -> conditionMs >= timeouts.unhealthyMs();
-            case BROKEN -> conditionMs >= timeouts.reconnectMs();
-            case NOT_READY, STOPPED -> conditionMs >= timeouts.restartMs();
-            case HEALTHY, PENDING, CROWDED, MISSING -> false;
-        };
-    }
-
-    /** Whether it is in or just after an orderly restart. */
-    boolean isRestarting() {
-        return place.crashes() == 0
-                && switch (condition) {
-                    case STOPPED -> true;
-                    case HEALTHY, PENDING, NOT_READY -> place.restarts() > 0;
-                    default -> false;
-                };
-    }
-
-    Failure failure(Failure.Kind kind, Sentence text) {
-        return new Failure(place.client(), place.application(), kind, text);
+    boolean isOverdue() {
+        return conditionMs >= condition.limitMs;
     }
 }

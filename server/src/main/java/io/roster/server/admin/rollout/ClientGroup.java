@@ -4,6 +4,7 @@ package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import java.util.Comparator;
 import java.util.List;
@@ -36,11 +37,11 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
         return listeners.stream().map(each -> each.session().id()).sorted().toList();
     }
 
-    /** When the newest of them began to listen. */
+    /** When the oldest of them began to listen. */
     long sinceMs() {
         return listeners.stream()
                 .mapToLong(each -> each.session().sinceMs())
-                .max()
+                .min()
                 .orElseThrow();
     }
 
@@ -53,8 +54,37 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
         return listeners.stream().allMatch(each -> each.delivery().revision() == revision);
     }
 
+    int count(Delivery.State state) {
+        return (int) listeners.stream()
+                .filter(each -> each.delivery().state() == state)
+                .count();
+    }
+
+    /** Clients with one identity share their instances. */
     Stream<Instance> instances() {
-        return listeners.stream().flatMap(each -> each.instances().stream());
+        return listeners.get(0).instances().stream();
+    }
+
+    List<Instance> instancesOf(String service) {
+        return instances().filter(each -> service(each).equals(service)).toList();
+    }
+
+    boolean hasInstances() {
+        return instances().findAny().isPresent();
+    }
+
+    boolean isHealthy() {
+        return instances().allMatch(Instance::isHealthy);
+    }
+
+    /** Whether it has instances, and none of them gets calls. */
+    boolean isDrained() {
+        return hasInstances() && instances().allMatch(Instance::isDrained);
+    }
+
+    /** Whether harm would show in it. */
+    boolean isFit() {
+        return isHealthy() && !isDrained();
     }
 
     /** The known services, and those in which all its instances are healthy now. */

@@ -2,38 +2,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import io.roster.server.admin.rollout.Observation.Ending;
+import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout.Progress;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The listeners of an observation, indexed for one rollout. Immutable. */
 final class Fleet {
 
-    private final List<Listener> listeners;
-
     /** Those that the rollout may reach. */
     private final Map<ListenerIdentity, ClientGroup> groups = new LinkedHashMap<>();
 
     private final Map<Application, List<ClientGroup>> applications = new LinkedHashMap<>();
+    private final Set<Application> withSpareInTraffic = new HashSet<>();
+    private final Set<ListenerIdentity> listening = new HashSet<>();
+    private final Set<Service> withHealthyInstance = new HashSet<>();
+    private final Map<ListenerIdentity, List<Ending>> endings;
 
-    /** All clients, by their identities without the process. */
-    private final Map<ListenerIdentity, Set<ListenerIdentity>> addresses = new HashMap<>();
+    private record Service(String namespace, String name) {}
 
     Fleet(Observation seen, Progress progress) {
-        listeners = seen.listeners();
-        for (Listener listener : listeners) {
+        for (Listener listener : seen.listeners()) {
             ListenerIdentity client = listener.client();
-            addresses
-                    .computeIfAbsent(client.withoutProcess(), first -> new HashSet<>())
-                    .add(client);
+            if (listening.add(client)) {
+                listener.instances().stream()
+                        .filter(Instance::isHealthy)
+                        .forEach(each ->
+                                withHealthyInstance.add(new Service(client.namespace(), ClientGroup.service(each))));
+            }
             if (listener.isEligible() && !progress.excludes(client)) {
                 groups.computeIfAbsent(client, first -> new ClientGroup(client, new ArrayList<>()))
                         .listeners()
@@ -41,10 +48,15 @@ final class Fleet {
             }
         }
         for (ClientGroup group : groups.values()) {
+            Application application = group.application();
             applications
-                    .computeIfAbsent(group.application(), first -> new ArrayList<>())
+                    .computeIfAbsent(application, first -> new ArrayList<>())
                     .add(group);
+            if (group.hasInstances() && group.isFit() && !progress.reaches(group.client())) {
+                withSpareInTraffic.add(application);
+            }
         }
+        endings = seen.endings().stream().collect(Collectors.groupingBy(Ending::client));
     }
 
     /** How many clients the rollout may reach. */
@@ -57,6 +69,11 @@ final class Fleet {
         return groups.get(client);
     }
 
+    /** The oldest first. */
+    List<Ending> endingsOf(ListenerIdentity client) {
+        return endings.getOrDefault(client, List.of());
+    }
+
     Set<Application> applications() {
         return applications.keySet();
     }
@@ -65,21 +82,21 @@ final class Fleet {
         return applications.getOrDefault(application, List.of());
     }
 
-    /** The listening processes of a client's user and application at its address. */
-    Set<ListenerIdentity> atAddressOf(ListenerIdentity client) {
-        return addresses.getOrDefault(client.withoutProcess(), Set.of());
+    /** Whether an unchosen client of an application gets calls. */
+    boolean hasSpareInTraffic(Application application) {
+        return withSpareInTraffic.contains(application);
     }
 
     /** Whether a client listens, but gets another version whatever the rollout does. */
     boolean isOutOfReach(ListenerIdentity client) {
-        return !groups.containsKey(client) && atAddressOf(client).contains(client);
+        return !groups.containsKey(client) && listening.contains(client);
     }
 
-    /** Whether any listener has a healthy instance of a service. */
-    boolean provides(String namespace, String service) {
-        return listeners.stream()
-                .filter(each -> each.client().namespace().equals(namespace))
-                .flatMap(each -> each.instances().stream())
-                .anyMatch(each -> each.isHealthy() && ClientGroup.service(each).equals(service));
+    /** A service of a place in which no listener has a healthy instance. */
+    Optional<String> emptied(Place place) {
+        return place.services().stream()
+                .filter(each ->
+                        !withHealthyInstance.contains(new Service(place.client().namespace(), each)))
+                .findFirst();
     }
 }

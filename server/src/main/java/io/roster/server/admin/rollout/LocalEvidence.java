@@ -14,7 +14,9 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.cluster.ask.ListenerMapper;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ChangeReason;
 import io.roster.server.core.state.Histories;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** This server's part of an {@link Observation}. Only the server of a client knows its address and process. Thread: any. */
 record LocalEvidence(AdminContext context, ConfigOperations configs) {
@@ -58,7 +61,8 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
 
     private boolean isComplete() {
         return context.server().state().get() == ServerState.READY
-                && context.startupGrace().isOver();
+                && context.startupGrace().isOver()
+                && !context.members().readIndex().mayBeStale();
     }
 
     CompletableFuture<ObservedInstances> instances(ObserveInstancesRequest request) {
@@ -106,11 +110,17 @@ record LocalEvidence(AdminContext context, ConfigOperations configs) {
                             .setApplication(
                                     ClientInfo.isAppName(client.app()) ? client.app() : Text.shown(claim.application()))
                             .setHealthy(claim.health().isHealthy())
-                            .setDrained(service.isDrained(claim))
+                            .setDrained(service.isDrained(claim)
+                                    || isSwitchedOff(claim.instance(), service.override(claim)))
                             .build());
                 }
             }
         });
+    }
+
+    private static boolean isSwitchedOff(Instance registered, @Nullable InstanceOverride override) {
+        Instance instance = override == null ? registered : override.applyTo(registered);
+        return !instance.isEnabled() || instance.weight() == 0;
     }
 
     private CompletableFuture<List<ObservedInstance>> deregistered(Filter filter, long sinceMs) {

@@ -16,15 +16,16 @@ import java.util.Set;
  * @param namespaces those that use the configuration now
  * @param listeners each session once
  * @param endings those of the last ten minutes of a running rollout, the oldest first
- * @param silent the members that did not answer, are stopping or have just started; their clients may be missing
- * @param starting those of the silent members that did answer, but are starting or stopping
+ * @param silent the members that did not answer
+ * @param unsettled the members whose clients may be missing through no fault of their own: those that are starting,
+ *     stopping or stale, and silent ones that may still run
  */
 public record Observation(
         Set<String> namespaces,
         List<Listener> listeners,
         List<Ending> endings,
         List<String> silent,
-        List<String> starting) {
+        List<String> unsettled) {
 
     /**
      * A client that listens.
@@ -45,6 +46,7 @@ public record Observation(
      * @param address {@code ip:port}
      * @param application the name that its client has sent, else the one from the registration
      * @param isHealthy its own health, without drains and overrides
+     * @param isDrained whether it gets no calls on purpose: it is drained, disabled or has the weight 0
      */
     public record Instance(
             ServiceName service, String address, String application, boolean isHealthy, boolean isDrained) {}
@@ -53,7 +55,7 @@ public record Observation(
      * A listener has stopped. Its session may have continued on another connection.
      *
      * @param delivery what it had at the end
-     * @param kind ORDERLY also if its connection broke shortly after it had deregistered its instances
+     * @param kind ORDERLY also if its connection broke shortly after it had deregistered its instances, or while they were drained
      */
     public record Ending(
             ListenerIdentity client, ListenerSession session, Delivery delivery, ListenerSession.End kind, long atMs) {}

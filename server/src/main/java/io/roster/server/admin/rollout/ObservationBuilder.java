@@ -5,6 +5,7 @@ package io.roster.server.admin.rollout;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.ObserveInstancesRequest;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.proto.cluster.v1.ObservedInstances;
@@ -13,17 +14,13 @@ import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.cluster.ask.ListenerMapper;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.Delivery;
-import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.config.ReleasedRollouts;
-import io.roster.server.config.ResolvedConfig;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
@@ -42,10 +39,7 @@ final class ObservationBuilder {
 
     private static final long ENDINGS_MS = 600_000;
 
-    /** An application deregisters, finishes its requests and exits; Kubernetes allows 30 s for this by default. */
-    private static final long SHUTDOWN_MS = 60_000;
-
-    /** It may also close its connections in the other order, and the clocks of members differ. */
+    /** An application may close its connections before it deregisters, and the clocks of members differ. */
     private static final long TOLERANCE_MS = 2_000;
 
     private final ConfigState state;
@@ -54,7 +48,7 @@ final class ObservationBuilder {
     private final Map<SessionKey, Listener> listeners = new LinkedHashMap<>();
     private final List<Ending> endings = new ArrayList<>();
     private final Set<String> silent = new TreeSet<>();
-    private final Set<String> starting = new TreeSet<>();
+    private final Set<String> unsettled = new TreeSet<>();
     private final Set<ListenerIdentity> clients = new HashSet<>();
     private final InstanceOwners owners;
 
@@ -68,13 +62,12 @@ final class ObservationBuilder {
         List<ListenerEndings.Ending> ended = new ArrayList<>();
         answers.byServer().forEach((member, answer) -> {
             if (!answer.getComplete()) {
-                starting.add(member.isEmpty() ? "this server" : member);
+                unsettled.add(member.isEmpty() ? "this server" : member);
             }
             answer.getListenersList()
                     .forEach(each -> byNamespace.put(each.getNamespace(), ListenerMapper.listener(each.getClient())));
             answer.getEndingsList().forEach(each -> ended.add(ListenerMapper.ending(each)));
         });
-        silent.addAll(starting);
         ended.sort(Comparator.comparingLong(ListenerEndings.Ending::atMs));
         ended.forEach(each -> addEnding(each, nowMs));
         byNamespace
@@ -97,12 +90,14 @@ final class ObservationBuilder {
         endings.stream()
                 .filter(each -> each.kind() == ListenerSession.End.BROKEN)
                 .findFirst()
-                .ifPresent(oldest -> request.setDeregisteredSinceMs(oldest.atMs() - SHUTDOWN_MS));
+                .ifPresent(oldest -> request.setDeregisteredSinceMs(oldest.atMs() - Rules.RESTART_MS));
         return request.build();
     }
 
-    Observation build(Answers<ObservedInstances> answers) {
+    /** @param gone the members whose clients have had to move: they do not run, or count as lost */
+    Observation build(Answers<ObservedInstances> answers, Set<String> gone) {
         addSilent(answers);
+        unsettled.addAll(Sets.difference(silent, gone));
         var registered = owners.group(answers.values().stream().flatMap(each -> each.getRegisteredList().stream()));
         var deregistered = owners.group(answers.values().stream().flatMap(each -> each.getDeregisteredList().stream()));
         // Clients with one identity share their list: there may be thousands behind a proxy.
@@ -121,10 +116,11 @@ final class ObservationBuilder {
                                 instances.getOrDefault(each.client(), List.of())))
                         .toList(),
                 endings.stream()
-                        .map(each -> orderlyIfDeregistered(each, deregistered.get(each.client())))
+                        .map(each -> orderlyIfAnnounced(
+                                each, registered.get(each.client()), deregistered.get(each.client())))
                         .toList(),
                 List.copyOf(silent),
-                List.copyOf(starting));
+                List.copyOf(unsettled));
     }
 
     private void addSilent(Answers<?> answers) {
@@ -143,28 +139,12 @@ final class ObservationBuilder {
     private void addListener(String namespace, ListeningClient listener) {
         ListenerIdentity client = listener.client().identity(namespace);
         ListenerSession session = sessions.of(client, listener.session());
-        boolean isEligible = isEligible(state.resolve(key.in(namespace), listener.client()));
+        boolean isEligible = state.isOutranked(state.resolve(key.in(namespace), listener.client()), key);
         listeners.merge(
                 new SessionKey(client, session.id()),
                 new Listener(client, session, isEligible, listener.delivery(), List.of()),
                 ObservationBuilder::decisive);
         clients.add(client);
-    }
-
-    /** Whether a rollout takes precedence over the version that a client gets now. */
-    private boolean isEligible(ResolvedConfig present) {
-        ConfigEntry entry = present.entry();
-        if (entry == null || present.version() == null) {
-            return true;
-        }
-        if (!entry.key().equals(key)) {
-            return state.lineage()
-                    .withAncestors(key.namespace())
-                    .contains(entry.key().namespace());
-        }
-        GrayVersion released = ReleasedRollouts.running(entry);
-        return present.source() != ResolvedConfig.Source.GRAY
-                || (released != null && released.version().revision() == present.revision());
     }
 
     /** A process may have two watches, of which the older one may be dead. A rejection on either counts. */
@@ -191,14 +171,15 @@ final class ObservationBuilder {
                 .toList();
     }
 
-    /** Most applications deregister when they shut down, but do not close their Nacos configuration client. */
-    private static Ending orderlyIfDeregistered(Ending ending, List<ObservedInstance> deregistered) {
-        long fromMs = Math.max(ending.session().sinceMs(), ending.atMs() - SHUTDOWN_MS);
-        boolean isShutdown = ending.kind() == ListenerSession.End.BROKEN
-                && deregistered.stream()
-                        .mapToLong(ObservedInstance::getDeregisteredAtMs)
-                        .anyMatch(atMs -> atMs >= fromMs && atMs <= ending.atMs() + TOLERANCE_MS);
-        return isShutdown
+    /** Most applications deregister or are drained when they shut down, but do not close their Nacos configuration client. */
+    private static Ending orderlyIfAnnounced(
+            Ending ending, List<ObservedInstance> registered, List<ObservedInstance> deregistered) {
+        long fromMs = Math.max(ending.session().sinceMs(), ending.atMs() - Rules.RESTART_MS);
+        boolean isDeregistered = deregistered.stream()
+                .mapToLong(ObservedInstance::getDeregisteredAtMs)
+                .anyMatch(atMs -> atMs >= fromMs && atMs <= ending.atMs() + TOLERANCE_MS);
+        boolean isDrained = !registered.isEmpty() && registered.stream().allMatch(ObservedInstance::getDrained);
+        return ending.kind() == ListenerSession.End.BROKEN && (isDeregistered || isDrained)
                 ? new Ending(
                         ending.client(),
                         ending.session(),

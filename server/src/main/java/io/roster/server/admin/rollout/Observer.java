@@ -12,10 +12,13 @@ import io.roster.server.admin.api.AdminContext;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.cluster.ask.ListenerMapper;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.storage.ConfigMapper;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Collects an {@link Observation} from all members, and answers their questions. It asks for the listeners first and
@@ -60,13 +63,20 @@ public final class Observer {
                             context.registry().clock().rising().nowMs());
                     ObserveInstancesRequest request = builder.request();
                     return askAll(INSTANCES, request, ObservedInstances.parser(), own.instances(request))
-                            .thenApply(builder::build);
+                            .thenApply(instances -> builder.build(instances, goneMembers()));
                 });
     }
 
     /** The least time between two observations of a configuration: each one scans the registry. */
     public long pauseMs() {
         return context.registry().stats().claims() / SCANNED_PER_MS;
+    }
+
+    private Set<String> goneMembers() {
+        return context.members().all().stream()
+                .filter(member -> member.state() == MemberView.State.ENDED || member.countsAsLost())
+                .map(MemberView::name)
+                .collect(Collectors.toSet());
     }
 
     private <A> CompletableFuture<Answers<A>> askAll(

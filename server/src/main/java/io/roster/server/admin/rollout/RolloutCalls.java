@@ -20,6 +20,7 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.Rollout.Criteria;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Steps;
@@ -27,6 +28,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AuditLog;
 import io.roster.server.security.Caller;
 import io.roster.server.security.Role;
+import io.roster.server.text.RolloutText;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,7 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
     private static final int PAGE_SIZE = 200;
 
     private static final int MAX_USER_LENGTH = 256;
+    private static final int MAX_QUERY_LENGTH = 2_000;
     private static final Pattern CLIENT_ID = Pattern.compile("[0-9a-f]{16}");
 
     public void addTo(UnaryMethods methods) {
@@ -96,6 +99,7 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
                 .distinct()
                 .toList();
         Steps steps = Steps.of(request.getSteps());
+        Criteria criteria = criteria(request, steps);
         ConfigChange change = configs.change(caller, ConfigRules.message(given.getMessage()));
         var condition = new ConfigCommand.Condition(
                 given.hasExpectedRevision() ? (Long) given.getExpectedRevision() : null, null);
@@ -105,12 +109,22 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
                         accepted -> {
                             var publish = new ConfigCommand.Publish(
                                     key, "", null, accepted.content(), accepted.attributes(), condition, change);
-                            return encoder(caller, rollouts.start(caller, publish, steps, exclusions, requestKey))
+                            return encoder(
+                                            caller,
+                                            rollouts.start(caller, publish, steps, criteria, exclusions, requestKey))
                                     .details()
                                     .setCheck(accepted.check())
                                     .build();
                         },
                         context.waiting());
+    }
+
+    private static Criteria criteria(StartRolloutRequest request, Steps steps) {
+        long deadlineMs = request.getDeadlineMs();
+        if (deadlineMs != 0 && steps.all().stream().anyMatch(step -> step.timeMs() >= deadlineMs)) {
+            throw RegistryException.invalid("deadline_ms", deadlineMs, RolloutText.VALID_DEADLINE.of(steps.text()));
+        }
+        return new Criteria(NativeDecoder.label("fail_if", request.getFailIf(), MAX_QUERY_LENGTH), deadlineMs);
     }
 
     private ListRolloutsResponse list(ListRolloutsRequest request, Caller caller) {

@@ -12,6 +12,7 @@ import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
@@ -23,10 +24,12 @@ import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,9 +59,20 @@ final class RolloutChecks implements AutoCloseable {
      * One check of a rollout.
      *
      * @param reason what the rollout waits for besides the time
+     * @param clients those that listen
+     * @param deliveries one for each listener
      * @param atMs on the registry's clock
      */
-    record Check(Verdict verdict, Sentence reason, int listening, int delivered, int applied, long atMs) {}
+    record Check(
+            Verdict verdict, Sentence reason, Set<ListenerIdentity> clients, List<Delivery> deliveries, long atMs) {
+
+        /** How many listeners have the content in a state. */
+        int count(Predicate<Delivery.State> state) {
+            return (int) deliveries.stream()
+                    .filter(each -> each.revision() == verdict.timers().revision() && state.test(each.state()))
+                    .count();
+        }
+    }
 
     RolloutChecks(AdminContext context, ConfigOperations configs, Observer observer) {
         this.context = context;
@@ -80,6 +94,7 @@ final class RolloutChecks implements AutoCloseable {
         Verdict verdict = Judge.check(
                 rollout,
                 seen,
+                Analysis.PASSED,
                 Verdict.Timers.NONE,
                 0,
                 context.registry().clock().rising().nowMs());
@@ -142,50 +157,62 @@ final class RolloutChecks implements AutoCloseable {
         long elapsedMs = before == null
                 ? 0
                 : Math.min(context.registry().nowMs() - before.atMs(), observer.pauseMs() + MAX_DELAY_MS);
+        // Without a quorum, this member may miss what happens to the clients. Its timers start again afterwards.
+        boolean isStale = context.members().readIndex().mayBeStale();
         Verdict verdict = Judge.check(
                 rollout,
                 seen,
-                before == null ? Verdict.Timers.NONE : before.verdict().timers(),
+                Analysis.PASSED,
+                before == null || isStale
+                        ? Verdict.Timers.NONE
+                        : before.verdict().timers(),
                 elapsedMs,
                 context.registry().clock().rising().nowMs());
         remember(key, verdict, verdict.reason(), seen);
         if (ReleasedRollouts.running(entry) != null) {
             // The verdict has chosen the clients that have the content.
-            if (seen.silent().isEmpty()) {
+            if (seen.silent().isEmpty() && seen.unsettled().isEmpty()) {
                 configs.execute(new ConfigCommand.MigrateRollout(key, rollout.revision(), verdict.progress()))
                         .join();
                 log.info("the rollout of {} is migrated", key);
             }
-        } else if (verdict.changes(rollout)) {
-            Outcome outcome = verdict.outcome();
-            if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
-                configs.secretChecks().checkReadable(key, rollout.version());
+        } else if (!configs.supportsRolloutRules()) {
+            // Members of release 0.4 run the rollout. This one may only end it, and with the failures that they know.
+            if (verdict.rollsBack()) {
+                store(key, rollout, verdict, asReleased(verdict.progress()));
             }
-            // The history shows the time of day.
-            Outcome dated =
-                    outcome == null ? null : outcome.at(context.members().wallClockMs());
-            configs.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), dated))
-                    .join();
-            logChange(key, rollout, verdict);
+        } else if (verdict.changes(rollout)) {
+            store(key, rollout, verdict, verdict.progress());
         }
     }
 
+    private static Progress asReleased(Progress progress) {
+        return progress.withStepMs(0)
+                .withFailures(progress.failures().stream()
+                        .filter(each -> each.kind() != Rollout.Failure.Kind.STOPPED_EARLY)
+                        .toList());
+    }
+
+    private void store(ConfigKey key, Rollout rollout, Verdict verdict, Progress progress) {
+        Outcome outcome = verdict.outcome();
+        if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
+            configs.secretChecks().checkReadable(key, rollout.version());
+        }
+        // The history shows the time of day.
+        Outcome dated = outcome == null ? null : outcome.at(context.members().wallClockMs());
+        configs.execute(new ConfigCommand.UpdateRollout(key, rollout, progress, dated))
+                .join();
+        logChange(key, rollout, verdict);
+    }
+
     private void remember(ConfigKey key, Verdict verdict, Sentence reason, Observation seen) {
-        List<Delivery> delivered = seen.listeners().stream()
-                .map(Listener::delivery)
-                .filter(each -> each.revision() == verdict.timers().revision())
-                .toList();
-        int applied = (int) delivered.stream()
-                .filter(each -> each.state() == Delivery.State.APPLIED)
-                .count();
         last.put(
                 key,
                 new Check(
                         verdict,
                         reason,
-                        seen.listeners().size(),
-                        delivered.size(),
-                        applied,
+                        seen.listeners().stream().map(Listener::client).collect(Collectors.toSet()),
+                        seen.listeners().stream().map(Listener::delivery).toList(),
                         context.registry().nowMs()));
     }
 
@@ -221,11 +248,6 @@ final class RolloutChecks implements AutoCloseable {
         last.computeIfPresent(
                 key,
                 (same, check) -> new Check(
-                        check.verdict(),
-                        Sentences.of(failure),
-                        check.listening(),
-                        check.delivered(),
-                        check.applied(),
-                        check.atMs()));
+                        check.verdict(), Sentences.of(failure), check.clients(), check.deliveries(), check.atMs()));
     }
 }

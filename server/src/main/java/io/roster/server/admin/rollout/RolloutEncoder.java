@@ -8,10 +8,10 @@ import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.RolloutFailure;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
-import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
@@ -32,6 +32,8 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
     Rollout.Builder summary() {
         Rollout.Builder message = Rollout.newBuilder()
                 .setSteps(status.rollout().steps().text())
+                .setFailIf(status.rollout().criteria().failIf())
+                .setDeadlineMs(status.rollout().criteria().deadlineMs())
                 .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision());
         Sentences.set(reason(), message::setReason, message::setCodedReason);
         message.getKeyBuilder()
@@ -54,19 +56,21 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
                 .setPrograms(status.listening())
                 .setReached(status.delivered())
                 .setApplied(status.applied())
+                .setNeedsRestart(status.needsRestart())
                 .setHealthyMs(status.healthyMs());
     }
 
     Rollout.Builder details() {
         Rollout.Builder message = summary();
         progress().places().stream()
-                .filter(place -> isVisible.test(place.client()) && !progress().excludes(place.client()))
+                .filter(place -> isVisible.test(place.client()) && progress().reaches(place.client()))
                 .limit(MAX_CLIENTS)
                 .forEach(place -> message.addChosen(client(place.client(), place.application())));
         List<Failure> failures = progress().failures().stream()
                 .filter(failure -> isVisible.test(failure.client()))
+                .distinct()
                 .toList();
-        for (Failure failure : failures.subList(Math.max(0, failures.size() - MAX_CLIENTS), failures.size())) {
+        for (Failure failure : failures) {
             RolloutFailure.Builder encoded = message.addFailuresBuilder()
                     .setClient(client(failure.client(), failure.application()))
                     .setKind(RolloutFailure.Kind.valueOf("KIND_" + failure.kind()));

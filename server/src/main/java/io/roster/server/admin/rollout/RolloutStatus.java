@@ -14,6 +14,7 @@ import io.roster.server.text.Sentence;
  * @param listening how many clients listen to the configuration
  * @param delivered how many of them have the new content
  * @param applied how many of these have reported that they use it
+ * @param needsRestart how many of these have reported that they need a restart for it
  * @param healthyMs how much of the step has passed
  * @param isReleasedForm whether it runs in the form of {@link ReleasedRollouts}
  */
@@ -24,5 +25,6 @@ public record RolloutStatus(
         int listening,
         int delivered,
         int applied,
+        int needsRestart,
         long healthyMs,
         boolean isReleasedForm) {}

@@ -8,14 +8,11 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
-import io.roster.server.config.Rollout.Place;
 import io.roster.server.config.Steps;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.Durations;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,10 +20,6 @@ import java.util.stream.Stream;
 record RolloutTexts(Rollout rollout) {
 
     private static final int MAX_NAMED = 3;
-
-    static Sentence partialView(Observation seen) {
-        return RolloutText.PARTIAL_VIEW.of(String.join(", ", seen.silent()));
-    }
 
     static Sentence noneFits(int listening, Steps.Step step) {
         return listening == 0 ? RolloutText.NONE_LISTENS.of() : RolloutText.NONE_FITS.of(listening, step.percent());
@@ -47,67 +40,68 @@ record RolloutTexts(Rollout rollout) {
     }
 
     /** Empty if the step only needs more time. */
-    Sentence waiting(List<Canary> awaited, Fleet fleet) {
-        List<Sentence> problems = new ArrayList<>();
-        List<Sentence> delays = new ArrayList<>();
-        for (Canary canary : awaited) {
-            Place place = canary.place();
-            ClientGroup group = fleet.find(place.client());
-            if (canary.condition() != Canary.Condition.HEALTHY) {
-                problems.add(about(place.client(), canary.detail()));
-            } else if (group != null && group.sinceMs() > place.chosenMs()) {
-                Sentence delay = RolloutText.CANARY_RESTARTED.of();
-                delays.add(about(place.client(), delay));
-            }
-        }
-        return some(problems.isEmpty() ? delays : problems);
+    Sentence waiting(List<Canary> awaited) {
+        return some(awaited.stream()
+                .filter(each -> !each.detail().isEmpty())
+                .map(each -> about(each.place().client(), each.detail()))
+                .toList());
+    }
+
+    Sentence deadline(Sentence reason) {
+        return RolloutText.DEADLINE_PASSED.of(
+                Durations.canonical(Rules.deadlineMs(rollout)),
+                reason.isEmpty()
+                        ? RolloutText.TIMER_RESTARTED.of(
+                                Durations.canonical(rollout.step().timeMs()))
+                        : reason);
     }
 
     Sentence failure(Failure failure) {
         return about(failure.client(), failure.detail());
     }
 
-    Sentence tooMany(Application application, int count, int reached, List<Failure> failures) {
+    Sentence tooMany(Application application, int chosen, List<Failure> failures) {
         boolean isNamed = !application.name().isEmpty();
         return RolloutText.TOO_MANY_FAILED.of(
-                count,
-                reached,
+                failures.size(),
+                Math.max(chosen, failures.size()),
                 isNamed ? application.name() : RolloutText.ONE_APPLICATION.of(),
-                some(failures.stream().map(this::failure).toList()));
+                named(failures));
     }
 
-    Outcome rolledBack(Sentence cause, long nowMs) {
-        int percent = rollout.step().percent();
-        return outcome(
-                Outcome.Kind.ROLLED_BACK,
-                RolloutText.AT_STEP.of(percent, cause),
-                RolloutText.ROLLED_BACK.of(percent),
-                nowMs);
+    /** @param message for the history */
+    Outcome rolledBack(Sentence cause, List<Failure> failures, Sentence message, long nowMs) {
+        Sentence text = clauses(RolloutText.AT_STEP.of(rollout.step().percent(), cause), advice(failures));
+        return outcome(Outcome.Kind.ROLLED_BACK, text, message, nowMs);
     }
 
-    Outcome promoted(
-            Collection<Canary> canaries, Fleet fleet, List<Failure> failures, List<String> silent, long nowMs) {
+    Outcome promoted(List<Canary> canaries, Fleet fleet, Failures failures, List<String> silent, long nowMs) {
         long stepMs = rollout.step().timeMs();
         int healthy = 0;
-        long applied = 0;
+        int applied = 0;
+        int needsRestart = 0;
         int incomplete = 0;
         for (Canary canary : canaries) {
             ClientGroup group = fleet.find(canary.place().client());
+            if (failures.hasFailed(canary.place().client())) {
+                continue;
+            }
             if (group != null && canary.hasPassed(stepMs)) {
                 healthy += group.size();
-                applied += group.listeners().stream()
-                        .filter(each -> each.delivery().state() == Delivery.State.APPLIED)
-                        .count();
-            } else if (canary.isRestarting()) {
+                applied += group.count(Delivery.State.APPLIED);
+                needsRestart += group.count(Delivery.State.NEEDS_RESTART);
+            } else {
                 incomplete += canary.place().size();
             }
         }
         Sentence text = clauses(
                 RolloutText.STAYED_HEALTHY.of(
                         healthy, fleet.size(), Durations.canonical(stepMs), applied, healthy - applied),
+                needsRestart == 0 ? Sentence.EMPTY : RolloutText.RESTART_UNTESTED.of(needsRestart),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),
                 silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(String.join(", ", silent)),
-                tolerated(failures));
+                tolerated(failures.stored()),
+                advice(failures.stored()));
         return outcome(Outcome.Kind.PROMOTED, text, RolloutText.ALL_STEPS_PASSED.of(), nowMs);
     }
 
@@ -123,21 +117,31 @@ record RolloutTexts(Rollout rollout) {
                         RolloutText.FINISHED_BY_OPERATOR.of(),
                         RolloutText.STOPPED_BY_OPERATOR.of(),
                         RolloutText.ALL_STEPS_PASSED.of(),
-                        RolloutText.ROLLED_BACK.of(rollout.step().percent()))
+                        RolloutText.ROLLED_BACK.of(rollout.step().percent()),
+                        RolloutText.ROLLED_BACK_BY_QUERY.of(rollout.step().percent()),
+                        RolloutText.ROLLED_BACK_AT_DEADLINE.of(rollout.step().percent()))
                 .filter(own -> own.text().equals(change.message()))
                 .findFirst()
                 .orElse(Sentence.of(change.message()));
     }
 
-    private static Sentence clauses(Sentence... parts) {
+    static Sentence clauses(Sentence... parts) {
         return Sentence.join(CommonText.SEMICOLON, List.of(parts));
     }
 
     private Sentence tolerated(List<Failure> failures) {
-        return failures.isEmpty()
-                ? Sentence.EMPTY
-                : RolloutText.TOLERATED.of(
-                        some(failures.stream().map(this::failure).toList()));
+        return failures.isEmpty() ? Sentence.EMPTY : RolloutText.TOLERATED.of(named(failures));
+    }
+
+    private Sentence named(List<Failure> failures) {
+        return some(failures.stream().distinct().map(this::failure).toList());
+    }
+
+    private static Sentence advice(List<Failure> failures) {
+        return failures.stream()
+                        .anyMatch(each -> each.kind() == Failure.Kind.LOST || each.kind() == Failure.Kind.CRASHED)
+                ? RolloutText.HOW_TO_STOP.of()
+                : Sentence.EMPTY;
     }
 
     private Outcome outcome(Outcome.Kind kind, Sentence text, Sentence message, long nowMs) {

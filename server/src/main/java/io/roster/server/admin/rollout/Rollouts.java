@@ -8,6 +8,7 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
+import io.roster.server.config.Delivery;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
@@ -45,12 +46,18 @@ public final class Rollouts implements AutoCloseable {
     private final ConfigOperations configs;
     private final Observer observer;
     private final RolloutChecks checks;
+    private final StartingClients starting;
 
     public Rollouts(AdminContext context, ConfigOperations configs) {
         this.context = context;
         this.configs = configs;
         observer = new Observer(context, configs);
         checks = new RolloutChecks(context, configs, observer);
+        starting = new StartingClients(context, configs, checks);
+    }
+
+    public StartingClients starting() {
+        return starting;
     }
 
     /**
@@ -59,13 +66,25 @@ public final class Rollouts implements AutoCloseable {
      * @param publish the checked content, without a gray version
      */
     public RolloutStatus start(
-            Caller caller, ConfigCommand.Publish publish, Steps steps, List<Exclusion> excluded, long requestKey) {
+            Caller caller,
+            ConfigCommand.Publish publish,
+            Steps steps,
+            Rollout.Criteria criteria,
+            List<Exclusion> excluded,
+            long requestKey) {
         ConfigKey key = publish.key();
         Observation seen = observer.observe(key).join();
         Progress first = CanarySelection.first(
                 steps, excluded, seen, context.registry().clock().rising().nowMs());
         var start = new ConfigCommand.StartRollout(
-                key, publish.content(), publish.attributes(), steps, first, publish.condition(), publish.change());
+                key,
+                publish.content(),
+                publish.attributes(),
+                steps,
+                criteria,
+                first,
+                publish.condition(),
+                publish.change());
         Futures.<@Nullable Void>applied(ack -> configs.execute(caller, key, START, start, requestKey, ack))
                 .join();
         checks.onStarted(key, status(key).rollout(), seen);
@@ -154,7 +173,7 @@ public final class Rollouts implements AutoCloseable {
                 ? RolloutTexts.releasedForm(ReleasedRollouts.percent(released))
                 : new RolloutTexts(rollout).status(check == null ? Sentence.EMPTY : check.reason());
         if (check == null) {
-            return new RolloutStatus(entry.key(), rollout, reason, 0, 0, 0, 0, released != null);
+            return new RolloutStatus(entry.key(), rollout, reason, 0, 0, 0, 0, 0, released != null);
         }
         boolean isSameStep =
                 check.verdict().progress().step() == rollout.progress().step();
@@ -162,9 +181,10 @@ public final class Rollouts implements AutoCloseable {
                 entry.key(),
                 rollout,
                 reason,
-                check.listening(),
-                check.delivered(),
-                check.applied(),
+                check.deliveries().size(),
+                check.count(any -> true),
+                check.count(Delivery.State.APPLIED::equals),
+                check.count(Delivery.State.NEEDS_RESTART::equals),
                 isSameStep ? check.verdict().healthyMs() : 0,
                 released != null);
     }

@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.text.Sentence;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,29 +19,52 @@ import org.jspecify.annotations.Nullable;
  * @param outcome ends the rollout unless null
  * @param reason what it waits for besides the time
  * @param healthyMs how much of the step has passed
+ * @param mayExpose whether starting clients may take places
  */
-record Verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs, Timers timers) {
+record Verdict(
+        Progress progress,
+        @Nullable Outcome outcome,
+        Sentence reason,
+        long healthyMs,
+        boolean mayExpose,
+        Timers timers) {
 
     /**
      * What a member remembers for its next check. Losing it only makes the step longer.
      *
-     * @param silentMs for how long exactly these members have been silent
+     * @param storedMs the stored time of the step
+     * @param unstoredMs how long the step has run since that was stored
      */
-    record Timers(long revision, int step, Map<ListenerIdentity, Canary> canaries, List<String> silent, long silentMs) {
+    record Timers(long revision, int step, Map<Canary.Id, Canary> canaries, long storedMs, long unstoredMs) {
 
-        static final Timers NONE = new Timers(0, 0, Map.of(), List.of(), 0);
+        static final Timers NONE = new Timers(0, 0, Map.of(), 0, 0);
 
-        /** The previous check of a chosen client, or null. Each step measures its health anew. */
+        static Timers of(Rollout rollout, List<Canary> all, long unstoredMs) {
+            Map<Canary.Id, Canary> canaries = new HashMap<>();
+            all.forEach(each -> canaries.put(Canary.Id.of(each.place()), each));
+            Progress progress = rollout.progress();
+            return new Timers(rollout.revision(), progress.step(), canaries, progress.stepMs(), unstoredMs);
+        }
+
+        /** The previous check of a place, or null. */
         @Nullable
-        Canary of(Rollout rollout, ListenerIdentity client) {
-            Canary canary = revision == rollout.revision() ? canaries.get(client) : null;
-            return canary == null || step == rollout.progress().step()
-                    ? canary
-                    : canary.withTimers(canary.conditionMs(), 0);
+        Canary of(Rollout rollout, Place place) {
+            Canary canary = revision == rollout.revision() ? canaries.get(Canary.Id.of(place)) : null;
+            return canary == null || step == rollout.progress().step() ? canary : canary.inNextStep();
+        }
+
+        long unstoredMs(Rollout rollout) {
+            Progress progress = rollout.progress();
+            boolean isSame = revision == rollout.revision() && step == progress.step() && storedMs == progress.stepMs();
+            return isSame ? unstoredMs : 0;
         }
     }
 
     boolean changes(Rollout rollout) {
         return outcome != null || !progress.equals(rollout.progress());
+    }
+
+    boolean rollsBack() {
+        return outcome != null && outcome.kind() == Outcome.Kind.ROLLED_BACK;
     }
 }

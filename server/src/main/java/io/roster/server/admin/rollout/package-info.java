@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes a configuration in steps, and withdraws it if the programs that have it fail. */
+/** Publishes a configuration in steps, and rolls it back if the clients that have it fail. */
 @NullMarked
 package io.roster.server.admin.rollout;
 

@@ -12,13 +12,21 @@ import io.roster.server.admin.rollout.SimulatedClient.Supervisor;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerSession.End;
+import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
+import io.roster.server.text.Sentence;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Single rules of the judgement, each on a simulated site. */
 class JudgeTest {
@@ -99,18 +107,75 @@ class JudgeTest {
 
     @Test
     void anEmptiedServiceIsNamed() {
-        site.launch(kind("pay", Library.NACOS, Reaction.EXITS), 2);
+        site.launch(new Kind("pay", Library.NACOS, true, Reaction.EXITS, 8_000, Supervisor.NONE), 2);
         start(WEB, 18, "100%:12s");
         assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("leaves DEFAULT_GROUP/pay without a healthy instance");
     }
 
     @Test
-    void workersThatRegisterNothingAndCrashAgainRollItBack() {
-        start(
-                new Kind("worker", Library.NACOS, false, Reaction.CRASHES, 7_000, Supervisor.SAME_ADDRESS),
-                3,
-                "5%:12s,100%:12s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %", "crash loop: it crashed 2 times");
+    void clientsThatCrashTogetherRollItBackAndTheirSuccessorsGetTheStableVersion() {
+        Kind pool = kind("pool", Library.SDK, Reaction.WORKS);
+        start(pool, 8, "25%:5s,50%:5s,100%:20s");
+        site.advance(20_000);
+        assertThat(site.reached()).hasSize(8);
+
+        List.copyOf(site.clients).forEach(client -> site.stop(client, End.BROKEN));
+        site.advance(15_000);
+        site.launch(pool, 8);
+        site.advance(5_000);
+
+        assertThat(site.reached()).isEmpty();
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("8 of 8 chosen clients of pool failed", "without a goodbye");
+    }
+
+    @Test
+    void anUnchosenClientThatCrashesAtTheSameTimeExcusesNothing() {
+        SimulatedClient chosen = start(CART, 10, "10%:1m,100%:1m");
+
+        site.stop(chosen, End.BROKEN);
+        site.stop(site.clients.get(0), End.BROKEN);
+
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("1 of 1 chosen clients of cart failed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("librariesAndSupervisors")
+    void oneCrashOnReloadRollsItBack(Library library, Supervisor supervisor) {
+        site.launch(new Kind("pay", library, true, Reaction.CRASHES_ON_RELOAD, 0, supervisor), 10);
+        start("10%:8s,50%:8s,100%:8s");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 10 %, 1 of 1 chosen clients of pay failed");
+        assertThat(site.victims).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("librariesAndSupervisors")
+    void aContentThatFailsOnlyAtStartupIsRolledBackInADeployment(Library library, Supervisor supervisor) {
+        Kind pay = new Kind("pay", library, true, Reaction.CRASHES_AT_START, 2_000, supervisor);
+        start(pay, 4, "25%:20s,100%:20s");
+        site.advance(3_000);
+
+        assertThat(site.launch(pay, site.newAddress()).hasStartedWithIt).isTrue();
+        site.advance(SimulatedSite.TICK_MS);
+
+        assertThat(site.reached()).hasSize(1);
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, 1 of 1 chosen clients of pay failed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("librariesAndSupervisors")
+    void clientsThatStopInOrderRollItBackHoweverLateInTheStep(Library library, Supervisor supervisor) {
+        for (long delayMs : List.of(0L, 40_000L)) {
+            site = new SimulatedSite(contents, 1, new Random(1));
+            site.launch(new Kind("worker", library, false, Reaction.EXITS, delayMs, supervisor), 20);
+            start("5%:1m,100%:1m");
+            assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %", "stopped soon after it got the content");
+            assertThat(site.victims).hasSize(delayMs == 0 ? 2 : 3);
+        }
+    }
+
+    static Stream<Arguments> librariesAndSupervisors() {
+        return Stream.of(Library.values())
+                .flatMap(library -> Stream.of(Supervisor.values()).map(each -> Arguments.of(library, each)));
     }
 
     @Test
@@ -118,11 +183,48 @@ class JudgeTest {
         site.checkIntervalMs = 20_000;
         site.launch(new Kind("worker", Library.NACOS, false, Reaction.CRASHES, 0, Supervisor.SAME_ADDRESS), 3);
         start("");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("crash loop");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("crashed, and a new process took its place");
     }
 
     @Test
-    void anOrderlyRestartPausesTheStepAndTheSuccessorStartsWithTheContent() {
+    void onlyOneStartingClientInAStepDisplacesARunningOne() {
+        SimulatedClient chosen = start(CART, 10, "10%:1m,50%:1m,100%:1m");
+
+        SimulatedClient first = site.launch(CART, site.newAddress());
+        site.launch(CART, 1);
+        site.advance(10_000);
+        site.launch(CART, 1);
+
+        assertThat(site.reached()).containsExactly(first).doesNotContain(chosen);
+        site.advance(MINUTE);
+        assertThat(site.rollout().progress().step()).isOne();
+        assertThat(site.launch(CART, site.newAddress()).hasStartedWithIt).isTrue();
+    }
+
+    @Test
+    void aCrashedClientCountsAlthoughAStartingOneHasDisplacedIt() {
+        SimulatedClient chosen = start(CART, 10, "10%:5s,100%:5s");
+
+        site.stop(chosen, End.BROKEN);
+        site.launch(CART, chosen.address);
+
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains(chosen.identity().id());
+    }
+
+    @Test
+    void aStepForAllIncludesTheProcessesThatStartLater() {
+        start(CART, 2, "100%:1m");
+
+        site.launch(CART, 3);
+        site.launch(WEB, 2);
+        site.advance(2_000);
+
+        assertThat(site.clients).filteredOn(client -> client.hasStartedWithIt).hasSize(3);
+        assertThat(site.reached()).hasSize(7);
+    }
+
+    @Test
+    void anOrderlyRestartFreesThePlaceForTheStartingProcess() {
         site.launch(WEB, 2);
         SimulatedClient chosen = start(CART, 18, "5%:1m,100%:1m");
         site.advance(50_000);
@@ -130,7 +232,7 @@ class JudgeTest {
         site.advance(40_000);
         assertThat(site.reason).contains("cart on " + chosen.address, "has stopped");
         SimulatedClient successor = site.launch(CART, chosen.address);
-        assertThat(successor.hasNewContent).isTrue();
+        assertThat(successor.hasStartedWithIt).isTrue();
         site.advance(50_000);
         assertThat(site.reached()).containsExactly(successor);
         assertThat(end(Outcome.Kind.PROMOTED))
@@ -138,24 +240,116 @@ class JudgeTest {
     }
 
     @Test
-    void aClientThatWasDrainedAndStoppedIsReplaced() {
-        SimulatedClient chosen = start(CART, 3, "34%:1m,100%:1m");
-        chosen.isDrained = true;
-        site.advance(5_000);
+    void aScaleDownThatStopsTheOnlyCanaryGivesItsPlaceToAnotherClient() {
+        SimulatedClient chosen = start(CART, 8, "13%:20s,100%:20s");
+        site.advance(10_000);
 
         site.stop(chosen, End.ORDERLY);
+
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("7 of 7").doesNotContain("tolerated");
+    }
+
+    @Test
+    void thePlaceOfAJobThatEndsLapsesButTheLastOneRemains() {
+        Kind job = new Kind("report", Library.SDK, false, Reaction.WORKS, 0, Supervisor.NONE);
+        SimulatedClient report = site.launch(job, site.newAddress());
+        start(CART, 3, "100%:20s");
+        site.stop(report, End.ORDERLY);
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("3 of 3");
+
+        site = new SimulatedSite(contents, 1, new Random(1));
+        site.stop(start(job, 1, "100%:20s"), End.ORDERLY);
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 5m", "has stopped");
+    }
+
+    @Test
+    void clientsInTrafficAreChosenFirstAndReplaceADrainedOne() {
+        site.launch(CART, 6);
+        site.clients.subList(0, 4).forEach(client -> client.isDrained = true);
+        start("5%:1m,100%:1m");
+        SimulatedClient chosen = site.reached().get(0);
+        assertThat(chosen.isDrained).isFalse();
+
+        chosen.isDrained = true;
+        site.advance(MINUTE + 10_000);
+
+        assertThat(site.rollout().progress().step()).isZero();
+        assertThat(site.reached()).singleElement().matches(client -> !client.isDrained);
+    }
+
+    @Test
+    void aClientThatWasDrainedNeedsNoGoodbye() {
+        SimulatedClient chosen = start(CART, 3, "34%:1m,100%:1m");
+        chosen.isDrained = true;
+        site.advance(10_000);
+
+        site.stop(chosen, End.BROKEN);
 
         assertThat(end(Outcome.Kind.PROMOTED)).contains("2 of 2").doesNotContain("tolerated");
     }
 
     @Test
-    void theOutcomeNamesToleratedFailuresAndAScaleDown() {
-        SimulatedClient lost = start(WEB, 10, "100%:1m");
-        site.stop(lost, End.BROKEN);
-        site.stop(site.clients.get(0), End.ORDERLY);
-        site.stop(site.clients.get(0), End.ORDERLY);
-        assertThat(end(Outcome.Kind.PROMOTED))
-                .contains("7 of 7", "2 stopped or restarted", "tolerated: " + lost.address, "has lost its connection");
+    void theOutcomeNamesAToleratedCrashAndDoesNotCallItsClientHealthy() {
+        SimulatedClient crashed = start(WEB, 10, "100%:1m");
+        site.stop(crashed, End.BROKEN);
+        site.launch(WEB, crashed.address);
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("9 of 10", "tolerated: " + crashed.address, "crashed");
+    }
+
+    @Test
+    void failuresAddUpOverStepsAndServerRestarts() {
+        site.stop(start(CART, 19, "60%:1m,100%:1m"), End.BROKEN);
+        site.advance(40_000);
+        site.restartServer(3_000);
+        site.advance(MINUTE + 30_000);
+        assertThat(site.rollout().progress().step()).isOne();
+
+        site.stop(site.reached().get(0), End.BROKEN);
+
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 100 %, 2 of 19 chosen clients of cart failed");
+    }
+
+    @Test
+    void aPartitionExcusesAClientUntilItsGracePeriodEnds() {
+        for (long partitionMs : List.of(80_000L, 2 * MINUTE)) {
+            site = new SimulatedSite(contents, 3, new Random(1));
+            SimulatedClient chosen = start(CART, 5, "5%:1m,100%:1m");
+            site.advance(50_000);
+
+            site.partition(chosen.member, partitionMs);
+            site.advance(partitionMs + 30_000);
+
+            assertThat(site.rollout().progress().step())
+                    .as("the timer starts again")
+                    .isZero();
+            end(partitionMs < 90_000 ? Outcome.Kind.PROMOTED : Outcome.Kind.ROLLED_BACK);
+        }
+    }
+
+    @Test
+    void theDeadlineSurvivesRestartsAndStopsInAPause() {
+        site.criteria = new Rollout.Criteria("", 4 * MINUTE);
+        start(new Kind("pay", Library.SDK, true, Reaction.REJECTS, 100 * MINUTE, Supervisor.NONE), 5, "5%:2s");
+        site.advance(2 * MINUTE + 10_000);
+        site.restartServer(3_000);
+        site.update(progress -> progress.withPause(site.change()));
+        site.advance(20 * MINUTE);
+        site.update(progress -> progress.withPause(null));
+        site.advance(MINUTE);
+        assertThat(site.rollout().isRunning()).isTrue();
+
+        site.advance(MINUTE + 10_000);
+
+        assertThat(site.rollout().isRunning()).isFalse();
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 4m", "has not reported");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PENDING", "ERROR"})
+    void aQueryWithoutAnAnswerPassesNoStep(Analysis.State state) {
+        site.analysis = new Analysis(state, Sentence.of("no answer"));
+        start(CART, 5, "5%:10s,100%:10s");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the step did not pass within 5m: no answer");
     }
 
     @Test
@@ -183,16 +377,18 @@ class JudgeTest {
     }
 
     @Test
-    void aLongOutageOfTheProxyIsInconclusiveInEachStep() {
+    void aProxyThatCutsConnectionsIsToleratedButNoLongOutageOfIt() {
         start(WEB, 5, "5%:1m,100%:1m");
-        for (int step = 0; step < 2; step++) {
-            assertThat(site.rollout().progress().step()).isEqualTo(step);
-            site.restartProxy(20 * MINUTE);
-            site.advance(19 * MINUTE);
-            assertThat(site.reason).contains("network outage");
-            site.advance(2 * MINUTE + 20_000);
+        for (int cut = 0; cut < 20; cut++) {
+            site.restartProxy(1_000);
+            site.advance(15_000);
         }
         end(Outcome.Kind.PROMOTED);
+
+        site = new SimulatedSite(contents, 1, new Random(1));
+        start(WEB, 5, "5%:1m,100%:1m");
+        site.restartProxy(MINUTE);
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("has lost its connection");
     }
 
     @Test

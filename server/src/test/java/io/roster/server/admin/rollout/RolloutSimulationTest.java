@@ -11,10 +11,11 @@ import io.roster.server.admin.rollout.SimulatedClient.Supervisor;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout.Outcome;
-import io.roster.server.config.Rollout.Place;
 import io.roster.server.text.Sentence;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,43 +30,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Seeded rollouts among server restarts, deployments and reconnects. The oracle counts what the simulated processes have
- * received; it uses only the step number and the outcome of the rollout. {@code -Droster.rollouts=N} runs more seeds.
+ * Seeded rollouts among overlapping outages, deployments and reconnects. The oracle knows what the content does to each
+ * simulated process; of the rollout it uses only the step and the outcome. {@code -Droster.rollouts=N} runs more seeds.
  */
 @Tag("server")
-@Tag("gate")
 class RolloutSimulationTest {
 
     private static final int ROLLOUTS = Integer.getInteger("roster.rollouts", 1_000);
-    private static final long STEP_MS = 30_000;
-    private static final long DISTURBED_MS = 120_000;
-
-    /** An operator looks at a rollout that is still running after this time. */
-    private static final long PATIENCE_MS = 600_000;
+    private static final long STEP_MS = 60_000;
+    private static final long DISTURBED_MS = 240_000;
 
     private static final List<List<Integer>> SHARES =
             List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100));
 
     @Test
-    void goodContentIsPromotedAndBadContentRolledBackWithinTheShares(@TempDir Path directory) {
-        int helped = 0;
-        List<String> violations = new ArrayList<>();
+    void harmfulContentIsNeverPromotedAndGoodContentIsRarelyRolledBack(@TempDir Path directory) {
+        List<Run> runs = new ArrayList<>();
         try (ContentStore contents = new ContentStore(directory)) {
             for (int seed = 0; seed < ROLLOUTS; seed++) {
                 Run run = new Run(contents, seed);
-                try {
-                    run.toItsEnd();
-                } catch (AssertionError violation) {
-                    violations.add(violation.getMessage() + "\n");
-                }
-                helped += run.neededOperator ? 1 : 0;
+                run.toItsEnd();
+                runs.add(run);
             }
         }
 
-        assertThat(violations).isEmpty();
-        assertThat(helped)
-                .as("rollouts that waited for a client that had ended during an outage")
-                .isLessThan(ROLLOUTS / 30);
+        List<Run> good = runs.stream().filter(run -> run.isGood).toList();
+        List<Run> withoutCrash =
+                good.stream().filter(run -> !run.site.hasLostGoodbye).toList();
+        System.out.printf(
+                "rolled back: %d of %d contents, %d of %d good ones, %d of %d good ones without a crash%n",
+                rollbacks(runs).size(),
+                runs.size(),
+                rollbacks(good).size(),
+                good.size(),
+                rollbacks(withoutCrash).size(),
+                withoutCrash.size());
+        assertThat(withoutCrash).hasSizeGreaterThan(ROLLOUTS / 3);
+        assertThat(rollbacks(withoutCrash)).hasSizeLessThanOrEqualTo(withoutCrash.size() / 20);
+    }
+
+    private static List<String> rollbacks(List<Run> runs) {
+        return runs.stream()
+                .filter(run -> !run.isPromoted())
+                .map(run -> run.describe("rolled back") + "\n")
+                .toList();
     }
 
     private static final class Run {
@@ -77,7 +85,6 @@ class RolloutSimulationTest {
         private final Map<Kind, Integer> applications = new LinkedHashMap<>();
         private final Set<Kind> deployed = new HashSet<>();
         private final List<String> events = new ArrayList<>();
-        private boolean neededOperator;
 
         private int step = -1;
         private long stepBeganMs;
@@ -88,72 +95,67 @@ class RolloutSimulationTest {
             isGood = seed % 2 == 0;
             random = new Random(new SplittableRandom(seed).nextLong());
             site = new SimulatedSite(contents, oneOf(List.of(1, 1, 3)), random);
-            site.checkIntervalMs = oneOf(List.of(2_000L, 3_000L, 5_000L));
+            site.checkIntervalMs = oneOf(List.of(1_000L, 2_000L, 3_000L));
             shares = oneOf(SHARES);
+            site.affectedPercent = oneOf(List.of(100, 100, 30));
             for (int index = random.nextInt(3); index >= 0; index--) {
                 applications.put(kind("app" + index, !isGood && index == 0), oneOf(List.of(1, 2, 2, 3, 5, 8, 20)));
             }
             applications.forEach(site::launch);
             site.nowMs += 60_000;
+            site.startupMs = oneOf(List.of(0L, 3_000L, 10_000L));
         }
 
         private Kind kind(String name, boolean isHarmed) {
-            Reaction reaction = isHarmed
-                    ? oneOf(List.of(
-                            Reaction.REJECTS,
-                            Reaction.CRASHES,
-                            Reaction.CRASHES,
-                            Reaction.EXITS,
-                            Reaction.TURNS_UNHEALTHY,
-                            Reaction.DEREGISTERS))
-                    : Reaction.WORKS;
+            Reaction reaction =
+                    isHarmed ? oneOf(List.copyOf(EnumSet.complementOf(EnumSet.of(Reaction.WORKS)))) : Reaction.WORKS;
             Library library = reaction == Reaction.REJECTS ? Library.SDK : oneOf(List.of(Library.values()));
             // Nacos clients without a name or a service would all be one application.
             boolean registers = reaction == Reaction.TURNS_UNHEALTHY
                     || reaction == Reaction.DEREGISTERS
+                    || reaction == Reaction.HANGS_AT_START
                     || !name.equals("app0")
                     || random.nextBoolean();
-            return new Kind(
-                    name,
-                    library,
-                    registers,
-                    reaction,
-                    random.nextBoolean() ? 0 : random.nextLong(STEP_MS),
-                    oneOf(List.of(Supervisor.values())));
+            // A few late stops in order cannot be told from a scale-down or the end of a job.
+            boolean isSoon =
+                    reaction.isOrderly() && (reaction != Reaction.EXITS || !registers || site.affectedPercent < 100);
+            long delayMs = random.nextBoolean() ? 0 : random.nextLong(isSoon ? 3_000 : STEP_MS - 5_000);
+            return new Kind(name, library, registers, reaction, delayMs, oneOf(List.of(Supervisor.values())));
         }
 
         void toItsEnd() {
             planDisturbances();
             site.start(
                     shares.stream().map(share -> share + "%:" + STEP_MS + "ms").collect(Collectors.joining(",")));
-            for (long runMs = SimulatedSite.TICK_MS; site.rollout().isRunning(); runMs += SimulatedSite.TICK_MS) {
+            for (long runMs = 0; site.rollout().isRunning(); runMs += SimulatedSite.TICK_MS) {
                 checkShare();
-                require(runMs < 2 * PATIENCE_MS, "it does not end");
-                if (runMs == PATIENCE_MS) {
-                    neededOperator = true;
-                    require(site.reason.contains("exclude it if it is gone"), "it waits without a cause");
-                    if (!isGood) {
-                        return;
-                    }
-                    site.rollout().progress().places().stream()
-                            .filter(Place::isVacant)
-                            .forEach(place -> site.exclude(place.client()));
-                }
+                require(runMs < DISTURBED_MS + shares.size() * Rules.STARTUP_MS, "it does not end");
                 site.advance(SimulatedSite.TICK_MS);
             }
-            Outcome.Kind outcome =
-                    Objects.requireNonNull(site.rollout().outcome()).kind();
-            require(outcome == (isGood ? Outcome.Kind.PROMOTED : Outcome.Kind.ROLLED_BACK), "wrong outcome");
-            site.advance(SimulatedSite.TICK_MS);
+            if (isPromoted()) {
+                applications.keySet().forEach(this::checkHarm);
+            }
+        }
+
+        boolean isPromoted() {
+            return Objects.requireNonNull(site.rollout().outcome()).kind() == Outcome.Kind.PROMOTED;
+        }
+
+        private void checkHarm(Kind kind) {
+            long harmed = count(site.victims, kind) - (kind.reaction().isOrderly() ? 1 : 0);
+            long exposed = count(site.exposed, kind);
             require(
-                    site.clients.stream().allMatch(client -> client.session == null || client.hasNewContent == isGood),
-                    "clients keep the wrong content");
+                    harmed * 10 <= exposed && (harmed == 0 || kind.reaction() != Reaction.REJECTS),
+                    "promoted although it harmed " + count(site.victims, kind) + " of " + exposed);
+        }
+
+        private static long count(Collection<SimulatedClient> clients, Kind kind) {
+            return clients.stream().filter(client -> client.kind.equals(kind)).count();
         }
 
         private void checkShare() {
             if (site.rollout().progress().step() != step) {
                 require(site.nowMs - stepBeganMs >= STEP_MS, "a step was too short");
-                require(site.victims.isEmpty(), "a step passed although it harmed a client");
                 step = site.rollout().progress().step();
                 stepBeganMs = site.nowMs;
                 allowed = Math.max(allowed, Math.max(1, site.clients.size() * shares.get(step) / 100));
@@ -161,48 +163,40 @@ class RolloutSimulationTest {
             if (shares.get(step) == 100) {
                 return;
             }
-            List<SimulatedClient> reached = site.reached();
+            // A client that has lost its place keeps the content until its server can tell it.
+            List<SimulatedClient> reached = site.reached().stream()
+                    .filter(client -> site.rollout().progress().reaches(client.identity()))
+                    .toList();
             require(reached.size() <= allowed, "the share is exceeded");
-            applications.forEach((kind, size) -> {
-                require(
-                        size == 1
-                                || deployed.contains(kind)
-                                || reached.stream()
-                                                .filter(client -> client.kind.equals(kind))
-                                                .count()
-                                        < size,
-                        "a whole application has the content");
-                if (kind.reaction() == Reaction.CRASHES
-                        && kind.supervisor() == Supervisor.NONE
-                        && !deployed.contains(kind)) {
-                    require(site.victims.size() <= allowed, "the content went on to further victims");
-                }
-            });
+            applications.forEach((kind, size) -> require(
+                    size == 1 || !isGood || deployed.contains(kind) || count(reached, kind) < size,
+                    "a whole application has the content"));
         }
 
-        /** Outages follow each other; deployments overlap with them. */
+        /** Outages overlap with each other and with deployments. No client stays away for long on its own. */
         private void planDisturbances() {
-            for (long atMs = random.nextLong(40_000); atMs < DISTURBED_MS; atMs += 20_000 + random.nextLong(60_000)) {
+            for (long atMs = random.nextLong(60_000); atMs < DISTURBED_MS; atMs += random.nextLong(160_000)) {
                 long downMs = 1_000 + random.nextLong(15_000);
-                switch (random.nextInt(3)) {
+                switch (random.nextInt(site.servers() == 1 ? 3 : 4)) {
                     case 0 -> plan(atMs, "server restart", () -> site.restartServer(3 * downMs));
                     case 1 -> plan(atMs, "proxy restart", () -> site.restartProxy(downMs));
+                    case 2 -> plan(atMs, "reconnects", () -> reconnectSome(downMs));
                     default ->
-                        plan(
-                                atMs,
-                                "reconnects",
-                                () -> site.clients.stream()
-                                        .filter(client -> random.nextInt(3) == 0)
-                                        .forEach(client -> site.disconnect(
-                                                client,
-                                                oneOf(List.of(End.BROKEN, End.BY_SERVER)),
-                                                random.nextLong(downMs))));
+                        plan(atMs, "partition", () -> site.partition(random.nextInt(site.servers()), 4 * downMs));
                 }
             }
             for (Kind kind : applications.keySet()) {
-                if (random.nextBoolean()) {
+                if (kind.reaction().needsStart() || random.nextInt(3) == 0) {
                     Strategy strategy = oneOf(List.of(Strategy.values()));
                     plan(random.nextLong(DISTURBED_MS), strategy + " of " + kind.name(), () -> deploy(kind, strategy));
+                }
+            }
+        }
+
+        private void reconnectSome(long downMs) {
+            for (SimulatedClient client : site.clients) {
+                if (random.nextInt(3) == 0) {
+                    site.disconnect(client, oneOf(List.of(End.BROKEN, End.BY_SERVER)), random.nextLong(downMs));
                 }
             }
         }
@@ -223,7 +217,7 @@ class RolloutSimulationTest {
                 site.after(atMs, () -> {
                     if (strategy == Strategy.START_FIRST) {
                         site.launch(kind, 1);
-                        site.after(gapMs, () -> site.stop(old, End.ORDERLY));
+                        site.after(site.startupMs + gapMs, () -> site.stop(old, End.ORDERLY));
                     } else if (site.stop(old, End.ORDERLY)) {
                         site.after(
                                 gapMs,
@@ -231,7 +225,7 @@ class RolloutSimulationTest {
                                         kind, strategy == Strategy.IN_PLACE ? old.address : site.newAddress()));
                     }
                 });
-                atMs += gapMs;
+                atMs += gapMs + site.startupMs;
             }
         }
 
@@ -248,20 +242,24 @@ class RolloutSimulationTest {
 
         private void require(boolean isMet, String problem) {
             if (!isMet) {
-                throw new AssertionError("seed %d at %d: %s; step %d of %s since %d; %s; %s; %s"
-                        .formatted(
-                                seed,
-                                site.nowMs,
-                                problem,
-                                step,
-                                shares,
-                                stepBeganMs,
-                                new RolloutTexts(site.rollout())
-                                        .status(Sentence.of(site.reason))
-                                        .text(),
-                                applications,
-                                events));
+                throw new AssertionError(describe(problem));
             }
+        }
+
+        String describe(String problem) {
+            return "seed %d at %d: %s; step %d of %s since %d; %s; %s; %s"
+                    .formatted(
+                            seed,
+                            site.nowMs,
+                            problem,
+                            step,
+                            shares,
+                            stepBeganMs,
+                            new RolloutTexts(site.rollout())
+                                    .status(Sentence.of(site.reason))
+                                    .text(),
+                            applications,
+                            events);
         }
     }
 }

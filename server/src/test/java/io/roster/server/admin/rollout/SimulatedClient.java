@@ -28,9 +28,30 @@ final class SimulatedClient {
         WORKS,
         REJECTS,
         CRASHES,
+        /** A start with the content works. */
+        CRASHES_ON_RELOAD,
+        /** Before it has registered. A reload works. */
+        CRASHES_AT_START,
+        /** All at once, as soon as more than half of the application has the content. */
+        CRASHES_TOGETHER,
         EXITS,
+        EXITS_ON_RELOAD,
+        EXITS_AT_START,
+        HANGS_AT_START,
         TURNS_UNHEALTHY,
-        DEREGISTERS
+        DEREGISTERS;
+
+        boolean isOrderly() {
+            return this == EXITS || this == EXITS_ON_RELOAD || this == EXITS_AT_START;
+        }
+
+        boolean needsStart() {
+            return this == CRASHES_AT_START || this == EXITS_AT_START || this == HANGS_AT_START;
+        }
+
+        boolean needsReload() {
+            return this == CRASHES_ON_RELOAD || this == EXITS_ON_RELOAD;
+        }
     }
 
     /** Where a process starts again after the content has ended it. */
@@ -57,6 +78,13 @@ final class SimulatedClient {
     long revision;
     long receivedMs;
     boolean hasNewContent;
+    boolean hasStartedWithIt;
+    boolean isImmune;
+
+    /** Until then it has no instance, and a Nacos client has only read the content. */
+    long readyAtMs;
+
+    boolean isReady;
     boolean isHealthy = true;
     boolean isDrained;
     boolean isRegistered;
@@ -72,11 +100,20 @@ final class SimulatedClient {
                 new ClientHosts("127.0.0.1", address),
                 isSdk() ? "process-" + number : "",
                 Map.of());
-        isRegistered = kind.registers();
     }
 
     boolean isSdk() {
         return kind.library() == Library.SDK;
+    }
+
+    boolean isListening() {
+        return session != null && (isSdk() || isReady);
+    }
+
+    Reaction reaction() {
+        Reaction reaction = kind.reaction();
+        boolean isSpared = hasStartedWithIt ? reaction.needsReload() : reaction.needsStart();
+        return !hasNewContent || isImmune || isSpared ? Reaction.WORKS : reaction;
     }
 
     ListenerIdentity identity() {

@@ -3,6 +3,7 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Ending;
+import io.roster.server.admin.rollout.SimulatedClient.Reaction;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -30,10 +31,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +49,7 @@ final class SimulatedSite {
     static final long TICK_MS = 1_000;
 
     private static final long STARTUP_GRACE_MS = 5_000;
+    private static final long PARTITION_GRACE_MS = 60_000;
 
     /** The running processes. */
     final List<SimulatedClient> clients = new ArrayList<>();
@@ -53,6 +57,18 @@ final class SimulatedSite {
     /** The processes that the new content has harmed. */
     final Set<SimulatedClient> victims = new HashSet<>();
 
+    /** The processes that have ever had the new content. */
+    final Set<SimulatedClient> exposed = new HashSet<>();
+
+    /** How many of a hundred processes show their reaction. */
+    int affectedPercent = 100;
+
+    /** Whether a process with the new content has ended without a connection, which counts as a crash. */
+    boolean hasLostGoodbye;
+
+    long startupMs;
+    Rollout.Criteria criteria = Rollout.Criteria.DEFAULT;
+    Analysis analysis = Analysis.PASSED;
     long nowMs = 1_000_000;
     long checkIntervalMs = TICK_MS;
     String reason = "";
@@ -69,6 +85,10 @@ final class SimulatedSite {
         final List<Ending> endings = new ArrayList<>();
         Verdict.Timers timers = Verdict.Timers.NONE;
         long upAtMs;
+        long partitionedAtMs;
+        long healedAtMs;
+        boolean mayExpose;
+        Set<ListenerIdentity> seen = Set.of();
     }
 
     SimulatedSite(ContentStore contents, int servers, Random random) {
@@ -88,8 +108,11 @@ final class SimulatedSite {
 
     SimulatedClient launch(SimulatedClient.Kind kind, String address) {
         SimulatedClient client = new SimulatedClient(kind, address, ++ids);
+        client.isImmune = random.nextInt(100) >= affectedPercent;
+        client.readyAtMs = nowMs + startupMs;
         clients.add(client);
         connect(client);
+        becomeReady(client);
         return client;
     }
 
@@ -100,6 +123,7 @@ final class SimulatedSite {
 
     /** Ends a process; false if it has ended before. */
     boolean stop(SimulatedClient client, End how) {
+        hasLostGoodbye |= client.hasNewContent && client.session == null && clients.contains(client);
         disconnect(client, how, 0);
         return clients.remove(client);
     }
@@ -115,7 +139,7 @@ final class SimulatedSite {
     }
 
     void restartProxy(long downMs) {
-        proxyUpAtMs = nowMs + downMs;
+        proxyUpAtMs = Math.max(proxyUpAtMs, nowMs + downMs);
         clients.forEach(client -> disconnect(client, End.BROKEN, downMs + random.nextInt(3_000)));
     }
 
@@ -127,13 +151,26 @@ final class SimulatedSite {
                 .forEach(client ->
                         disconnect(client, End.BY_SERVER, (members.size() == 1 ? downMs : 0) + random.nextInt(9_000)));
         Member member = members.get(index);
-        member.upAtMs = nowMs + downMs;
+        member.upAtMs = Math.max(member.upAtMs, nowMs + downMs);
+        member.mayExpose = false;
         member.endings.clear();
         member.timers = Verdict.Timers.NONE;
         ConfigState restored = new ConfigState(contents, Budget.unlimited());
         restored.restore(ConfigMapper.entry(ConfigMapper.stored(entry())));
         restored.restoreRevision(state.revision());
         state = restored;
+    }
+
+    /** The member keeps its clients, but the others do not see them. */
+    void partition(int index, long forMs) {
+        Member member = members.get(index);
+        member.partitionedAtMs = nowMs;
+        member.healedAtMs = nowMs + forMs;
+        member.mayExpose = false;
+    }
+
+    int servers() {
+        return members.size();
     }
 
     void start(String text) {
@@ -143,6 +180,7 @@ final class SimulatedSite {
                 bytes("new content"),
                 ConfigAttributes.Patch.NONE,
                 steps,
+                criteria,
                 CanarySelection.first(steps, List.of(), observe(), nowMs),
                 ConfigCommand.Condition.NONE,
                 change()));
@@ -180,7 +218,12 @@ final class SimulatedSite {
             for (SimulatedClient client : List.copyOf(clients)) {
                 connect(client);
                 receive(client);
-                react(client);
+                becomeReady(client);
+            }
+            List<SimulatedClient> harmed =
+                    clients.stream().filter(this::isHarmedNow).toList();
+            for (SimulatedClient client : harmed) {
+                harm(client);
             }
             if (entry().isRollingOut() && nowMs % checkIntervalMs == 0) {
                 check();
@@ -200,62 +243,111 @@ final class SimulatedSite {
         for (int tried = 0; tried < members.size() && client.session == null; tried++) {
             client.member = (first + tried) % members.size();
             if (nowMs >= members.get(client.member).upAtMs) {
+                boolean isFirstRead = client.revision == 0;
                 client.session = new ListenerSession(
-                        client.isSdk() ? client.client.process() : "connection-" + ++ids, nowMs, client.revision != 0);
-                receive(client);
+                        client.isSdk() ? client.client.process() : "connection-" + ++ids, nowMs, !isFirstRead);
+                if (isFirstRead) {
+                    read(client);
+                }
             }
         }
     }
 
+    private void read(SimulatedClient client) {
+        Member member = members.get(client.member);
+        if (entry().isRollingOut() && member.mayExpose && !member.seen.contains(client.identity())) {
+            Optional.ofNullable(StartingClients.command(KEY, rollout(), client.identity(), nowMs))
+                    .ifPresent(this::execute);
+        }
+        deliver(client);
+        client.hasStartedWithIt = client.hasNewContent;
+    }
+
     private void receive(SimulatedClient client) {
-        ConfigVersion version =
-                Objects.requireNonNull(state.resolve(KEY, client.client).version());
-        if (client.session != null && version.revision() != client.revision) {
-            client.revision = version.revision();
-            client.receivedMs = nowMs;
-            client.hasNewContent = version.digest().length() != "old".length();
-            client.state = client.isSdk() ? Delivery.State.PENDING : Delivery.State.DELIVERED;
+        if (client.state == Delivery.State.PENDING && client.reaction() != Reaction.REJECTS) {
+            client.state = Delivery.State.APPLIED;
+        }
+        if (client.isListening() && isReachable(members.get(client.member))) {
+            deliver(client);
         }
     }
 
-    private void react(SimulatedClient client) {
+    private void deliver(SimulatedClient client) {
+        ConfigVersion version =
+                Objects.requireNonNull(state.resolve(KEY, client.client).version());
+        if (version.revision() != client.revision) {
+            client.revision = version.revision();
+            client.receivedMs = nowMs;
+            client.hasNewContent = version.digest().length() != "old".length();
+            client.hasStartedWithIt = false;
+            client.state = client.isSdk() ? Delivery.State.PENDING : Delivery.State.DELIVERED;
+            if (client.hasNewContent) {
+                exposed.add(client);
+            }
+        }
+    }
+
+    private void becomeReady(SimulatedClient client) {
+        if (!client.isReady
+                && client.revision != 0
+                && nowMs >= client.readyAtMs
+                && !client.reaction().needsStart()) {
+            client.isReady = true;
+            client.isRegistered = client.kind.registers();
+        }
+    }
+
+    private boolean isHarmedNow(SimulatedClient client) {
+        if (client.reaction() == Reaction.CRASHES_TOGETHER) {
+            List<SimulatedClient> all = clients.stream()
+                    .filter(each -> each.kind.equals(client.kind))
+                    .toList();
+            return 2 * all.stream().filter(each -> each.hasNewContent).count() > all.size();
+        }
+        return client.reaction() != Reaction.WORKS && nowMs >= client.receivedMs + client.kind.delayMs();
+    }
+
+    private void harm(SimulatedClient client) {
         SimulatedClient.Kind kind = client.kind;
-        SimulatedClient.Reaction reaction = client.hasNewContent ? kind.reaction() : SimulatedClient.Reaction.WORKS;
-        if (client.state == Delivery.State.PENDING && reaction != SimulatedClient.Reaction.REJECTS) {
-            client.state = Delivery.State.APPLIED;
-        }
-        if (reaction == SimulatedClient.Reaction.WORKS || nowMs < client.receivedMs + kind.delayMs()) {
-            return;
-        }
         victims.add(client);
-        switch (reaction) {
+        switch (kind.reaction()) {
             case REJECTS -> client.state = Delivery.State.REJECTED;
             case TURNS_UNHEALTHY -> client.isHealthy = false;
-            case DEREGISTERS -> client.isRegistered = false;
+            case DEREGISTERS, HANGS_AT_START -> client.isRegistered = false;
             default -> {
-                stop(client, reaction == SimulatedClient.Reaction.EXITS ? End.ORDERLY : End.BROKEN);
+                stop(client, kind.reaction().isOrderly() ? End.ORDERLY : End.BROKEN);
                 if (kind.supervisor() != SimulatedClient.Supervisor.NONE) {
                     String address = kind.supervisor() == SimulatedClient.Supervisor.SAME_ADDRESS
                             ? client.address
                             : newAddress();
-                    after(random.nextInt(4_000), () -> launch(kind, address));
+                    after(random.nextInt(8_000), () -> launch(kind, address));
                 }
             }
         }
+    }
+
+    private boolean isReachable(Member member) {
+        return nowMs >= member.upAtMs && nowMs >= member.healedAtMs;
     }
 
     /** All members judge the same state, and race to update it. */
     private void check() {
         Rollout rollout = rollout();
         Observation seen = observe();
+        boolean hasQuorum = 2 * members.stream().filter(this::isReachable).count() > members.size();
         int first = random.nextInt(members.size());
         for (int turn = 0; turn < members.size(); turn++) {
             Member member = members.get((first + turn) % members.size());
-            if (nowMs < member.upAtMs) {
+            if (!hasQuorum || !isReachable(member)) {
+                member.mayExpose = false;
+                member.timers = Verdict.Timers.NONE;
                 continue;
             }
-            Verdict verdict = Judge.check(rollout, seen, member.timers, checkIntervalMs, nowMs);
+            Verdict verdict = Judge.check(rollout, seen, analysis, member.timers, checkIntervalMs, nowMs);
             member.timers = verdict.timers();
+            member.mayExpose = verdict.mayExpose();
+            member.seen =
+                    seen.listeners().stream().map(Observation.Listener::client).collect(Collectors.toSet());
             reason = verdict.reason().text();
             if (verdict.changes(rollout) && rollout().serial() == rollout.serial()) {
                 execute(new ConfigCommand.UpdateRollout(KEY, rollout, verdict.progress(), verdict.outcome()));
@@ -267,16 +359,22 @@ final class SimulatedSite {
         return new Observation(
                 Set.of(KEY.namespace()),
                 clients.stream()
-                        .filter(client -> client.session != null)
+                        .filter(client -> client.isListening() && isReachable(members.get(client.member)))
                         .map(SimulatedClient::listener)
                         .toList(),
                 members.stream()
+                        .filter(this::isReachable)
                         .flatMap(member -> member.endings.stream())
                         .filter(ending -> nowMs - ending.atMs() < 600_000)
                         .sorted(Comparator.comparingLong(Ending::atMs))
                         .toList(),
-                names(member -> nowMs < member.upAtMs + STARTUP_GRACE_MS),
-                names(member -> nowMs >= member.upAtMs && nowMs < member.upAtMs + STARTUP_GRACE_MS));
+                names(member -> !isReachable(member)),
+                names(this::isUnsettled));
+    }
+
+    private boolean isUnsettled(Member member) {
+        boolean isInGrace = nowMs < Math.min(member.healedAtMs, member.partitionedAtMs + PARTITION_GRACE_MS);
+        return nowMs >= member.upAtMs && (nowMs < member.upAtMs + STARTUP_GRACE_MS || isInGrace);
     }
 
     private List<String> names(Predicate<Member> wanted) {

@@ -25,6 +25,7 @@ import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.security.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,25 @@ final class ConfigHandlers {
         ConfigKey key = key(body);
         configs.authorize(request.caller(), Role.READ, key, request.type());
         request.session().configs().requireListened(request.caller(), Stream.of(key));
-        ResolvedConfig wanted = resolve(key, request, body.tag);
+        if (!body.tag.isEmpty()) {
+            read(request, key, configs.resolveGray(key, ConfigNames.TAG + body.tag));
+            return;
+        }
+        ConfigListening listening = request.session().configs();
+        ConfigClient client = listening.client(request.caller(), request.clientIp());
+        CompletableFuture<?> decided =
+                context.shared().operator().rollouts().starting().beforeRead(key, client);
+        var unused = decided.thenRun(() -> listening
+                .loop()
+                .run(() -> request.response().guard(() -> {
+                    ResolvedConfig wanted = configs.all().resolve(key, client);
+                    listening.beforeRead(key, client, wanted);
+                    read(request, key, wanted);
+                })));
+    }
+
+    private void read(Request request, ConfigKey key, ResolvedConfig wanted) {
+        ConfigBody body = request.body().config;
         ConfigVersion version = wanted.version();
         if (version == null) {
             request.response().refuse(CONFIG_NOT_FOUND, "config data not exist");
@@ -150,15 +169,6 @@ final class ConfigHandlers {
             ConfigListening listening = request.session().configs();
             listening.loop().run(() -> listening.onRead(key(body), md5));
         }
-    }
-
-    /** The version for a client; with a tag only the version of this tag. */
-    private ResolvedConfig resolve(ConfigKey key, Request request, String tag) {
-        if (tag.isEmpty()) {
-            ConfigClient client = request.session().configs().client(request.caller(), request.clientIp());
-            return configs.all().resolve(key, client);
-        }
-        return configs.resolveGray(key, ConfigNames.TAG + tag);
     }
 
     private void publish(Request request) {

@@ -65,6 +65,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     private final String connectionId;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
 
+    /** The rollouts whose content it has read without listening yet: it may fail to start. Bounded by the running ones. */
+    private final Map<ConfigKey, ListeningClient> onlyRead = new HashMap<>(0);
+
     /** Counts the memory of the listeners; null before the first one. */
     private Budget.@Nullable Reservation memory;
 
@@ -266,6 +269,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             counted.add(bytes(key));
             listener = new Listener(name, configs.returning().mark());
             listeners.put(key, listener);
+            onlyRead.remove(key);
         } else if (!listener.md5.equals(name.md5())) {
             listener.mark = configs.returning().mark();
         }
@@ -398,6 +402,23 @@ final class ConfigListening implements ListeningClients.Waiter {
         }
     }
 
+    /** The client is about to get a version. */
+    void beforeRead(ConfigKey key, ConfigClient reader, ResolvedConfig wanted) {
+        if (wanted.source() == ResolvedConfig.Source.ROLLOUT && !listeners.containsKey(key)) {
+            onlyRead.keySet().removeIf(other -> configs.all().rollingOut(other).isEmpty());
+            long nowMs = context.shared().registry().clock().rising().nowMs();
+            onlyRead.put(
+                    key,
+                    ListeningClient.of(
+                            reader,
+                            port,
+                            new ListenerSession(connectionId, nowMs, false),
+                            wanted,
+                            wanted.md5(),
+                            false));
+        }
+    }
+
     /**
      * The client has read a configuration. Some clients do not listen again after that.
      *
@@ -444,6 +465,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     void close(ListenerSession.End kind) {
         isClosed = true;
         listeners.forEach((key, listener) -> configs.endings().add(key, kind, () -> describe(key, listener.md5)));
+        onlyRead.forEach((key, reader) -> configs.endings().add(key, kind, () -> reader));
         configs.clients().remove(listeners.keySet(), this);
         listeners.clear();
         if (memory != null) {

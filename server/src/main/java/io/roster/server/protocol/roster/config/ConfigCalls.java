@@ -21,6 +21,7 @@ import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.rollout.RolloutCalls;
 import io.roster.server.admin.rollout.Rollouts;
+import io.roster.server.admin.rollout.StartingClients;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigClient;
@@ -56,9 +57,12 @@ public final class ConfigCalls {
 
     private final ConfigOperations configs;
     private final ConfigChecks checks;
+    private final StartingClients starting;
     private final NativeDecoder decoder;
 
-    private ConfigCalls(ConfigOperations configs, ConfigChecks checks, NativeDecoder decoder) {
+    private ConfigCalls(
+            ConfigOperations configs, ConfigChecks checks, StartingClients starting, NativeDecoder decoder) {
+        this.starting = starting;
         this.configs = configs;
         this.checks = checks;
         this.decoder = decoder;
@@ -68,7 +72,7 @@ public final class ConfigCalls {
     public static ServerServiceDefinition definition(RosterContext context, Rollouts rollouts) {
         ConfigOperations configs = context.shared().operator().configs();
         ConfigChecks checks = context.shared().operator().configChecks();
-        ConfigCalls calls = new ConfigCalls(configs, checks, context.decoder());
+        ConfigCalls calls = new ConfigCalls(configs, checks, rollouts.starting(), context.decoder());
         UnaryMethods methods = new UnaryMethods(context.shared().admin(), ConfigGrpc.getServiceDescriptor());
         methods.later(ConfigGrpc.getGetMethod(), calls::get);
         methods.later(ConfigGrpc.getPublishMethod(), calls::publish);
@@ -117,6 +121,19 @@ public final class ConfigCalls {
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         configs.authorize(caller, Role.READ, key, GET);
+        boolean isOfApplication = !request.getProcess().isEmpty()
+                && !request.getStable()
+                && request.getRevision() == 0
+                && request.getGray().isEmpty();
+        return isOfApplication
+                ? starting.beforeRead(
+                                key,
+                                client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap()))
+                        .thenCompose(decided -> read(request, key, caller))
+                : read(request, key, caller);
+    }
+
+    private CompletableFuture<Configuration> read(GetConfigRequest request, ConfigKey key, Caller caller) {
         ResolvedConfig wanted = resolve(request, key, caller);
         ConfigVersion version = wanted.version();
         if (version == null || version.isRemoval()) {

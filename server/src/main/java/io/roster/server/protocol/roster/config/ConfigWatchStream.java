@@ -11,6 +11,7 @@ import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.rollout.StartingClients;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
 import io.roster.server.config.ConfigClient;
@@ -175,6 +176,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                     .setUnconfirmed(true)
                     .build());
             awaitCatchUp(configs.returning().mark(), ReturningListeners.FIRST_CHECK_MS);
+        } else if (progress.startRevision() == 0) {
+            StartingClients starting = context.shared().operator().rollouts().starting();
+            var unused = CompletableFuture.allOf(selected.names()
+                            .map(key -> starting.beforeRead(key, client))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> whileOpen(this::findNews));
         } else {
             findNews();
         }

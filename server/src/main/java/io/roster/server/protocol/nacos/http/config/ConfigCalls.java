@@ -74,6 +74,8 @@ final class ConfigCalls extends NacosCalls {
     /** All that a listener sends to read its configuration. Other parameters turn the request into a search or an export. */
     private static final Set<String> OF_PLAIN_READ = Set.of("dataId", "group", "tenant", "accessToken");
 
+    private static final String APP_HEADER = "Client-AppName";
+
     private static final char FIELD = 2;
     private static final char ENTRY = 1;
     private final ConfigPolls polls;
@@ -85,7 +87,7 @@ final class ConfigCalls extends NacosCalls {
 
     /** HTTP clients report no address of their own, so only a trusted proxy can tell those behind it apart. */
     private static ConfigClient client(Exchange exchange) {
-        String app = exchange.header("Client-AppName");
+        String app = exchange.header(APP_HEADER);
         String tag = exchange.header(GrayRule.TAG_LABEL);
         return new ConfigClient(
                 exchange.caller().authenticatedName(),
@@ -95,19 +97,33 @@ final class ConfigCalls extends NacosCalls {
                 tag == null ? Map.of() : Map.of(GrayRule.TAG_LABEL, tag));
     }
 
-    /** The version for the caller. With the parameter tag only the version of this tag. */
-    private ResolvedConfig resolve(Exchange exchange, ConfigKey key) {
+    /** Continues with the version for the caller. With the parameter tag only the version of this tag. */
+    private void resolve(Exchange exchange, Consumer<ResolvedConfig> next) {
+        ConfigKey key = reader.configKey(exchange.parameters());
         configs.authorize(exchange.caller(), Role.READ, key, exchange.action());
         String tag = exchange.parameters().find("tag");
-        if (tag == null) {
-            ConfigClient client = client(exchange);
-            ResolvedConfig resolved = configs.all().resolve(key, client);
-            if (resolved.source() == ResolvedConfig.Source.ROLLOUT) {
-                polls.onRead(client.identity(key.namespace()));
-            }
-            return resolved;
+        if (tag != null) {
+            next.accept(configs.resolveGray(key, ConfigNames.TAG + tag));
+            return;
         }
-        return configs.resolveGray(key, ConfigNames.TAG + tag);
+        ConfigClient client = client(exchange);
+        // Client libraries send this header, and scripts do not.
+        CompletableFuture<?> decided = exchange.header(APP_HEADER) == null
+                ? CompletableFuture.completedFuture(null)
+                : shared.operator().rollouts().starting().beforeRead(key, client);
+        if (decided.isDone()) {
+            next.accept(resolve(key, client));
+        } else {
+            exchange.answerWhen(decided, any -> next.accept(resolve(key, client)));
+        }
+    }
+
+    private ResolvedConfig resolve(ConfigKey key, ConfigClient client) {
+        ResolvedConfig resolved = configs.all().resolve(key, client);
+        if (resolved.source() == ResolvedConfig.Source.ROLLOUT) {
+            polls.onRead(client.identity(key.namespace()));
+        }
+        return resolved;
     }
 
     /** After status 500, clients keep their local copy and try another member, which may have the key. */
@@ -126,7 +142,10 @@ final class ConfigCalls extends NacosCalls {
 
     /** Versions 1 and 2. */
     void get(Exchange exchange) {
-        ResolvedConfig wanted = resolve(exchange, reader.configKey(exchange.parameters()));
+        resolve(exchange, wanted -> get(exchange, wanted));
+    }
+
+    private void get(Exchange exchange, ResolvedConfig wanted) {
         ConfigVersion version = wanted.version();
         if (version == null) {
             throw NacosError.notFound("config data not exist");
@@ -172,7 +191,10 @@ final class ConfigCalls extends NacosCalls {
 
     /** Version 3 for clients; a missing configuration has status 200. */
     void getOfClient(Exchange exchange) {
-        ResolvedConfig wanted = resolve(exchange, reader.configKey(exchange.parameters()));
+        resolve(exchange, wanted -> getOfClient(exchange, wanted));
+    }
+
+    private void getOfClient(Exchange exchange, ResolvedConfig wanted) {
         ConfigVersion version = wanted.version();
         if (version == null) {
             exchange.json(200, ErrorCode.RESOURCE_NOT_FOUND.reply(null));

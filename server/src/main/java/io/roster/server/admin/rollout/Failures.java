@@ -1,0 +1,97 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.rollout;
+
+import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
+import io.roster.server.config.Rollout;
+import io.roster.server.config.Rollout.Failure;
+import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.Sentence;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The failures of a rollout, counted for each application over all steps. Serves one check, on one thread. */
+final class Failures {
+
+    private final List<Failure> all = new ArrayList<>();
+
+    /** The clients with a failure that counts. */
+    private final Set<ListenerIdentity> failed = new HashSet<>();
+
+    private final Set<ListenerIdentity> unhealthy = new HashSet<>();
+    private final Set<Application> withEarlyStop = new HashSet<>();
+    private final Map<Application, List<Failure>> counted = new LinkedHashMap<>();
+
+    /** Why the rollout ends however many clients it has; null if nothing like that has happened. */
+    private @Nullable Failure fatal;
+
+    /** The failures of excluded clients are forgotten. */
+    Failures(Progress progress) {
+        progress.failures().stream()
+                .filter(each -> !progress.excludes(each.client()))
+                .forEach(this::add);
+    }
+
+    /** Records a failure of some clients of a place. One that stays unhealthy counts once. */
+    void add(Place place, int clients, Failure.Kind kind, Sentence detail) {
+        if (kind != Failure.Kind.UNHEALTHY || !unhealthy.contains(place.client())) {
+            Collections.nCopies(clients, new Failure(place.client(), place.application(), kind, detail))
+                    .forEach(this::add);
+        }
+    }
+
+    void addFatal(Failure failure) {
+        if (fatal == null) {
+            fatal = failure;
+            add(failure);
+        }
+    }
+
+    private void add(Failure failure) {
+        all.add(failure);
+        Application application = Application.of(failure);
+        if (failure.kind() == Failure.Kind.STOPPED_EARLY && withEarlyStop.add(application)) {
+            return;
+        }
+        counted.computeIfAbsent(application, first -> new ArrayList<>()).add(failure);
+        failed.add(failure.client());
+        if (failure.kind() == Failure.Kind.UNHEALTHY) {
+            unhealthy.add(failure.client());
+        }
+    }
+
+    Optional<Failure> fatal() {
+        return Optional.ofNullable(fatal);
+    }
+
+    /** Without the first early stop of each application. */
+    Map<Application, List<Failure>> counted() {
+        return counted;
+    }
+
+    boolean hasFailed(ListenerIdentity client) {
+        return failed.contains(client);
+    }
+
+    /** Whether the problem of a client is counted already, so that nothing waits for it. */
+    boolean isCounted(Canary canary) {
+        return canary.isOverdue() && unhealthy.contains(canary.place().client());
+    }
+
+    /** Whether more failures would not fit into the stored progress. */
+    boolean isFull() {
+        return all.size() > Rollout.MAX_FAILURES;
+    }
+
+    List<Failure> stored() {
+        return all.subList(Math.max(0, all.size() - Rollout.MAX_FAILURES), all.size());
+    }
+}
