@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import com.google.common.collect.Iterables;
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.config.ListenerSession;
@@ -69,6 +68,6 @@ record Departure(List<Ending> endings, boolean isRestarted) {
 
     /** Whether the process had a revision at its end. */
     boolean had(long revision) {
-        return !endings.isEmpty() && Iterables.getLast(endings).delivery().revision() == revision;
+        return !endings.isEmpty() && endings.get(endings.size() - 1).delivery().revision() == revision;
     }
 }
