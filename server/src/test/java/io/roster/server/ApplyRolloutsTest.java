@@ -15,7 +15,10 @@ import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.Rollout;
+import io.roster.proto.v1.SealRequest;
+import io.roster.proto.v1.SecretsGrpc;
 import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.ApiToken;
@@ -306,6 +309,29 @@ class ApplyRolloutsTest extends Sites {
         assertThat(first.hasReceived(NEW)).isFalse();
         write(OLD, "b.yaml");
         run(0, line);
+    }
+
+    @Test
+    void aFileWithASealedValueIsRolledOutAsItIsStored() throws IOException {
+        ApiToken admin = ApiToken.random();
+        Path users = folder.resolve("users.json");
+        new UsersText().token(admin, "admin", "operate * +secrets").in(users);
+        Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
+        use(site("one", Map.of(Setting.USERS, users, Setting.SECRET_KEYS, keys)).as(admin));
+        String line = QUICK + " --token-file " + Files.writeString(folder.resolve("token"), admin.secret());
+        String stored = "password: "
+                + SecretsGrpc.newBlockingStub(site.configs().getChannel())
+                        .seal(SealRequest.newBuilder()
+                                .setConfig("DEFAULT_GROUP/a.yaml")
+                                .setValue("correct-horse")
+                                .build())
+                        .getSealed();
+        listener("a.yaml");
+        write(stored, "a.yaml");
+
+        assertThat(run(0, line)).contains("Published for all").doesNotContain("correct-horse");
+        assertThat(site.content("a.yaml")).isEqualTo(stored);
+        assertThat(run(0, line)).contains("No changes.");
     }
 
     @Test
