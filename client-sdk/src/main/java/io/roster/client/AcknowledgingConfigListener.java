@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import java.util.Collection;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,15 @@ public interface AcknowledgingConfigListener extends ConfigListener {
     interface Acknowledgement {
         /** The application uses the content. */
         void applied();
+
+        /**
+         * The application accepts the content, but uses these properties only after a restart. Operators see the first
+         * ten names, so never pass values. A rollout continues, and the local cache saves the content. Without names, or
+         * with a server of 0.4, this is the same as {@link #applied}.
+         */
+        default void needsRestart(Collection<String> properties) {
+            applied();
+        }
 
         /** The application cannot use the content. Operators see the reason, and a rollout is rolled back. */
         void rejected(String reason);

@@ -17,7 +17,9 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.WatchConfigsRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +122,28 @@ final class ConfigReportsTest {
 
         open.getLast().applied();
         onlyReport(2, "");
+    }
+
+    @Test
+    void thePropertiesThatNeedARestartAreThoseOfAllListeners() {
+        Deque<Acknowledgement> open = new ArrayDeque<>();
+        subscribe(
+                (AcknowledgingConfigListener) (config, acknowledgement) -> acknowledgement.needsRestart(List.of("p1")));
+        subscribe((AcknowledgingConfigListener) (config, acknowledgement) -> open.add(acknowledgement));
+        push(1, "1");
+        open.getLast()
+                .needsRestart(IntStream.range(0, 99).mapToObj(i -> "p" + i).toList());
+        Report first = onlyReport(1, "");
+        assertThat(first.request().getRestartPropertiesList()).hasSize(10).startsWith("p1", "p0", "p2");
+        first.confirm();
+
+        open.getLast().applied();
+        Report second = onlyReport(1, "");
+        assertThat(second.request().getRestartPropertiesList()).containsExactly("p1");
+        second.confirm();
+
+        push(2, "1O");
+        assertThat(onlyReport(2, ".*1O.*").request().getRestartPropertiesList()).isEmpty();
     }
 
     @Test

@@ -9,15 +9,13 @@ import io.roster.client.ConfigName;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.subscription.Mailbox;
 import io.roster.proto.v1.Configuration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the contents of a configuration to one listener, and keeps what it says about the last one. */
 final class ConfigMailbox extends Mailbox<Configuration> {
-    /** The message of an exception may quote a whole content. */
-    private static final int MAX_REASON_CHARS = 1_000;
-
     private static final String WITHHELD = "the reason is withheld, because it may quote a secret";
 
     private final ConfigListener listener;
@@ -39,11 +37,11 @@ final class ConfigMailbox extends Mailbox<Configuration> {
         return listener;
     }
 
-    /** Why the listener has rejected a content; empty if it has applied it, null if it has done neither yet. */
+    /** What the listener has said about a content; null if nothing yet. */
     @Nullable
-    String error(Optional<Config> config) {
+    Outcome outcome(Optional<Config> config) {
         Delivery delivery = last;
-        return delivery != null && delivery.content.equals(config.map(Config::content)) ? delivery.error : null;
+        return delivery != null && delivery.content.equals(config.map(Config::content)) ? delivery.outcome : null;
     }
 
     /** The same content may have been published again. */
@@ -88,7 +86,7 @@ final class ConfigMailbox extends Mailbox<Configuration> {
 
     private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
         private final Optional<String> content;
-        private volatile @Nullable String error;
+        private volatile @Nullable Outcome outcome;
         private volatile boolean isCanary;
         private volatile boolean holdsSecrets;
 
@@ -110,16 +108,22 @@ final class ConfigMailbox extends Mailbox<Configuration> {
 
         @Override
         public void applied() {
-            error = "";
-            onOutcome.run();
+            report(Outcome.APPLIED);
+        }
+
+        @Override
+        public void needsRestart(Collection<String> properties) {
+            report(Outcome.APPLIED.withRestartProperties(properties));
         }
 
         @Override
         public void rejected(String reason) {
             String shown = holdsSecrets ? WITHHELD : reason;
-            error = shown.isBlank()
-                    ? "no reason given"
-                    : shown.substring(0, Math.min(shown.length(), MAX_REASON_CHARS));
+            report(Outcome.rejected(shown));
+        }
+
+        private void report(Outcome reported) {
+            outcome = reported;
             onOutcome.run();
         }
     }

@@ -276,9 +276,8 @@ final class ConfigSubscription {
     /** The last version from a server if the listeners have applied it, else null. */
     @Nullable
     Configuration applied() {
-        return latest == null || isFromCache || isDenied || !"".equals(error(ConfigMessages.config(latest)))
-                ? null
-                : latest;
+        Outcome outcome = latest == null || isFromCache || isDenied ? null : outcome(ConfigMessages.config(latest));
+        return outcome == null || outcome.isRejected() ? null : latest;
     }
 
     /** Uses a version from the local cache until a server responds. */
@@ -303,32 +302,35 @@ final class ConfigSubscription {
             cache.save(name, version);
             return;
         }
-        String error = error(ConfigMessages.config(version));
-        if (error == null) {
+        Outcome outcome = outcome(ConfigMessages.config(version));
+        if (outcome == null) {
             return;
         }
-        if (error.isEmpty()) {
-            cache.save(name, version);
-        } else {
+        if (outcome.isRejected()) {
             cache.onRejected(name, version);
+        } else {
+            cache.save(name, version);
         }
         if (reports != null && !isUnconfirmed && !isFetching) {
-            reports.report(version.getRevision(), error);
+            reports.report(version.getRevision(), outcome);
         }
     }
 
-    /** {@link ConfigMailbox#error} for all listeners together. */
-    private @Nullable String error(Optional<Config> config) {
-        boolean isApplied = hasListeners();
+    /** {@link ConfigMailbox#outcome} for all listeners together. */
+    private @Nullable Outcome outcome(Optional<Config> config) {
+        boolean isComplete = hasListeners();
+        Outcome all = Outcome.APPLIED;
         for (ConfigMailbox mailbox : mailboxes) {
-            String error = mailbox.error(config);
-            if (error == null) {
-                isApplied = false;
-            } else if (!error.isEmpty()) {
-                return error;
+            Outcome outcome = mailbox.outcome(config);
+            if (outcome == null) {
+                isComplete = false;
+            } else if (outcome.isRejected()) {
+                return outcome;
+            } else {
+                all = all.withRestartProperties(outcome.restartProperties());
             }
         }
-        return isApplied ? "" : null;
+        return isComplete ? all : null;
     }
 
     /** A server has denied access: no further listener gets the version from the local cache. */

@@ -50,9 +50,13 @@ final class WatchReports {
         return desired.getWatchId();
     }
 
-    /** Reports a revision as applied, if the error is empty, or as rejected. */
-    void report(long revision, String error) {
-        desired = desired.toBuilder().setRevision(revision).setError(error).build();
+    void report(long revision, Outcome outcome) {
+        desired = desired.toBuilder()
+                .setRevision(revision)
+                .setError(outcome.error())
+                .clearRestartProperties()
+                .addAllRestartProperties(outcome.restartProperties())
+                .build();
         send();
     }
 
