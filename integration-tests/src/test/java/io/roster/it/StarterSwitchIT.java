@@ -115,6 +115,11 @@ class StarterSwitchIT {
 
                 assertThat(operator.getAllInstances(ServiceName.of("SHOP", "imported")))
                         .containsExactly(Instance.of("127.0.0.1", port));
+
+                publish(operator, "spring.application.name: renamed");
+                await().atMost(Timeouts.PROCESS)
+                        .untilAsserted(() -> assertThat(plain.output())
+                                .anyMatch(line -> line.contains("needs a restart for spring.application.name")));
             }
         }
     }

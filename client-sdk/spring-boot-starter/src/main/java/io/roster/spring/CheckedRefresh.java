@@ -10,7 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationListener;
@@ -19,12 +21,13 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.util.ClassUtils;
 
 /**
  * Spring Cloud's refresh, whole or not at all. The new values are checked before a bean gets them. If the refresh fails
  * all the same, environment and beans get their former values back. One thread at a time, which holds {@link #lock}.
  */
-final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent>, PriorityOrdered {
+final class CheckedRefresh implements Refresher, ApplicationListener<EnvironmentChangeEvent>, PriorityOrdered {
 
     private final ConfigurableApplicationContext context;
 
@@ -35,19 +38,25 @@ final class CheckedRefresh implements ApplicationListener<EnvironmentChangeEvent
         this.context = context;
     }
 
-    /** Keeps other refreshes away, such as the actuator's. Null if the application cannot refresh. */
-    @Nullable
-    Object lock() {
+    @Override
+    public @Nullable Object lock() {
         return context.getBeanProvider(ContextRefresher.class).getIfAvailable();
     }
 
-    /**
-     * Refreshes, or throws the reason against it.
-     *
-     * @param isOutdated selects the sources of the former content; Spring would keep those of removed documents
-     * @param isWithdrawal whether beans and loggers must lose the values that only the former content had
-     */
-    void run(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
+    @Override
+    public boolean rebinds(ConfigurationPropertiesBean bean) {
+        ConfigurationPropertiesRebinder rebinder =
+                context.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
+        if (rebinder == null || bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
+            return false;
+        }
+        Set<String> never = rebinder.getNeverRefreshable();
+        return !never.contains(bean.getName())
+                && !never.contains(ClassUtils.getUserClass(bean.getInstance()).getName());
+    }
+
+    @Override
+    public void run(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
         Attempt started = new Attempt(isOutdated, isWithdrawal);
         attempt = started;
         try {

@@ -62,10 +62,16 @@ final class ConfigImports implements AutoCloseable {
         config.unsubscribe();
     }
 
-    /** See {@link ImportedConfig#problem}; by import. */
+    /** See {@link ImportedConfig#problem}, or else the need for a restart; by import. */
     Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
-        all().forEach(each -> each.problem().ifPresent(problem -> problems.put(each.toString(), problem)));
+        for (ImportedConfig each : all()) {
+            List<String> keys = each.restartProperties();
+            if (!keys.isEmpty()) {
+                problems.put(each.toString(), "needs a restart for " + String.join(", ", keys));
+            }
+            each.problem().ifPresent(problem -> problems.put(each.toString(), problem));
+        }
         return problems;
     }
 

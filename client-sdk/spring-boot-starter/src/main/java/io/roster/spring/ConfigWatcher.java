@@ -9,8 +9,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** Applies the changes of imported configurations, and reports each outcome. Confined to its own thread. */
 final class ConfigWatcher implements AutoCloseable {
@@ -19,7 +21,10 @@ final class ConfigWatcher implements AutoCloseable {
 
     private final RosterProperties properties;
     private final String application;
-    private final CheckedRefresh refresh;
+    private final ConfigurableApplicationContext context;
+
+    /** Null if the application cannot refresh; then a change only needs a restart. Set before the thread starts. */
+    private @Nullable Refresher refresh;
 
     /** That of the application; the thread that causes the first refresh may have another. */
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
@@ -39,36 +44,40 @@ final class ConfigWatcher implements AutoCloseable {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
-    ConfigWatcher(RosterProperties properties, String application, CheckedRefresh refresh) {
+    ConfigWatcher(RosterProperties properties, String application, ConfigurableApplicationContext context) {
         this.properties = properties;
         this.application = application;
-        this.refresh = refresh;
+        this.context = context;
     }
 
-    /** Returns false if the application has turned refreshing off. Any thread. */
+    /** Returns false if there will be nothing to watch. Any thread. */
     boolean start(ConfigImports imports) {
-        Object lock = refresh.lock();
-        if (lock == null) {
+        Refresher found = context.getBeanProvider(Refresher.class).getIfAvailable();
+        Object refreshLock = found == null ? null : found.lock();
+        refresh = refreshLock == null ? null : found;
+        if (refresh == null && imports.all().isEmpty()) {
             return false;
         }
+        Object lock = refreshLock == null ? new Object() : refreshLock;
+        RestartNeeds needs = new RestartNeeds(context, refresh, imports.all());
         imports.follow(
                 properties,
                 application,
                 () -> thread.execute(() -> {
                     synchronized (lock) {
-                        updateAll(imports);
+                        updateAll(imports, needs);
                     }
                 }));
         return true;
     }
 
     /** A rejected content may fit once another import has changed. */
-    private void updateAll(ConfigImports imports) {
+    private void updateAll(ConfigImports imports, RestartNeeds needs) {
         boolean hasChanged;
         do {
             hasChanged = false;
             for (ImportedConfig each : imports.all()) {
-                hasChanged |= update(imports, each);
+                hasChanged |= update(imports, each, needs);
             }
             if (hasChanged) {
                 imports.all().forEach(ImportedConfig::retry);
@@ -76,8 +85,8 @@ final class ConfigWatcher implements AutoCloseable {
         } while (hasChanged);
     }
 
-    /** Returns whether the environment has changed. */
-    private boolean update(ConfigImports imports, ImportedConfig imported) {
+    /** Returns whether a content in use has changed. */
+    private boolean update(ConfigImports imports, ImportedConfig imported, RestartNeeds needs) {
         ImportedConfig.Delivery delivered = imported.take();
         if (delivered == null) {
             return false;
@@ -91,10 +100,11 @@ final class ConfigWatcher implements AutoCloseable {
             imported.accept();
             return false;
         }
-        return apply(imports, imported, next);
+        return apply(imports, imported, next, needs);
     }
 
-    private boolean apply(ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next) {
+    private boolean apply(
+            ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next, RestartNeeds needs) {
         long revision = next.config().map(Config::revision).orElse(0L);
         ImportedConfig.Delivery former = imported.inUse();
         boolean isWithdrawal = next.config().isEmpty() || (former != null && former.isCanary());
@@ -102,7 +112,11 @@ final class ConfigWatcher implements AutoCloseable {
         int reads = imported.reads();
         imported.use(next);
         try {
-            refresh.run(source -> imported.reads() > reads && imported.owns(source), isWithdrawal);
+            if (refresh == null) {
+                next.config().ifPresent(config -> ConfigFormats.parse(imported.toString(), config));
+            } else {
+                refresh.run(source -> imported.reads() > reads && imported.owns(source), isWithdrawal);
+            }
         } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
             String reason = imports.reason(unusable);
             Throwable logged = imports.hasSeenSecrets() ? new IllegalArgumentException(reason) : unusable;
@@ -113,9 +127,14 @@ final class ConfigWatcher implements AutoCloseable {
                     "{} cannot be used with revision {}; the application keeps its values", imported, revision, logged);
             return false;
         }
-        if (imported.reads() > reads) {
+        if (refresh == null || imported.reads() > reads) {
+            needs.find(imports.all()).forEach(ImportedConfig::setRestartProperties);
             imported.accept();
-            if (next.config().isPresent()) {
+            String keys = String.join(", ", imported.restartProperties());
+            if (!keys.isEmpty()) {
+                String change = next.config().isPresent() ? "has revision " + revision : "was removed";
+                log.warn("{} {}, but the application needs a restart for {}", imported, change, keys);
+            } else if (next.config().isPresent()) {
                 log.info("{} is in use with revision {}", imported, revision);
             } else {
                 log.info("{} was removed, and its values with it", imported);

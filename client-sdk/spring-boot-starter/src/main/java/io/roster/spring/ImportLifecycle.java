@@ -49,7 +49,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
     /** The events of its children arrive here, too. */
     private @Nullable SpringApplication application;
 
-    /** Null if the environment is not that of an application, or if the application cannot refresh. */
+    /** Null if the environment is not that of an application, or if nothing watches its imports. */
     static @Nullable ConfigImports find(Binder binder) {
         return OPEN.get(binder.bind(ID, String.class).orElse(""));
     }

@@ -9,6 +9,7 @@ import io.roster.client.ConfigName;
 import io.roster.client.Configs;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,7 @@ final class ImportedConfig {
     /** The last content that was applied and is no canary. */
     private @Nullable Delivery stable;
 
+    private List<String> restartProperties = List.of();
     private boolean existedAtStart;
     private boolean isNamed;
     private boolean hasSeenSecrets;
@@ -154,8 +156,24 @@ final class ImportedConfig {
     synchronized void accept() {
         rejection = null;
         rejected = null;
+        report();
+    }
+
+    /** Sets the keys of the content in use that need a restart. Another import can change them, by overriding one. */
+    synchronized void setRestartProperties(Collection<String> keys) {
+        restartProperties = List.copyOf(keys);
+        if (rejection == null) {
+            report();
+        }
+    }
+
+    synchronized List<String> restartProperties() {
+        return restartProperties;
+    }
+
+    private synchronized void report() {
         if (inUse != null) {
-            inUse.acknowledgement().applied();
+            inUse.acknowledgement().needsRestart(restartProperties);
         }
     }
 

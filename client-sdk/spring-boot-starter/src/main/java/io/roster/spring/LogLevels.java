@@ -49,6 +49,19 @@ final class LogLevels {
         }
     }
 
+    /** Whether a key names a logger that has another level than {@link #resetRemoved} would give it. */
+    static boolean isSet(String key) {
+        String prefix = "logging.level.";
+        if (!key.startsWith(prefix)) {
+            return false;
+        }
+        String name = key.substring(prefix.length());
+        boolean isRoot = name.equalsIgnoreCase("root");
+        LoggerConfiguration logger = LoggingSystem.get(LoggingSystem.class.getClassLoader())
+                .getLoggerConfiguration(isRoot ? LoggingSystem.ROOT_LOGGER_NAME : name);
+        return logger != null && logger.getConfiguredLevel() != (isRoot ? LogLevel.INFO : null);
+    }
+
     private Set<String> loggers() {
         return Binder.get(context.getEnvironment())
                 .bind("logging.level", Bindable.mapOf(String.class, String.class))

@@ -73,6 +73,12 @@ public final class RosterAutoConfiguration {
         return new OwnInstance(client, properties.instance(), description, observer, context);
     }
 
+    @Bean
+    ConfigWatcher rosterConfigWatcher(RosterProperties properties, ConfigurableApplicationContext context) {
+        return new ConfigWatcher(
+                properties, RosterProperties.application(Binder.get(context.getEnvironment())), context);
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.context.refresh.ContextRefresher")
     static class Refresh {
@@ -80,12 +86,6 @@ public final class RosterAutoConfiguration {
         @Bean
         CheckedRefresh rosterCheckedRefresh(ConfigurableApplicationContext context) {
             return new CheckedRefresh(context);
-        }
-
-        @Bean
-        ConfigWatcher rosterConfigWatcher(
-                RosterProperties properties, Environment environment, CheckedRefresh refresh) {
-            return new ConfigWatcher(properties, RosterProperties.application(Binder.get(environment)), refresh);
         }
     }
 

@@ -373,7 +373,8 @@ class ImportsTest {
             publish(
                     "never.yaml",
                     "shop.limit: 3\nspring.cloud.refresh.never-refreshable: " + Shop.class.getName(),
-                    "APPLIED");
+                    "NEEDS_RESTART",
+                    "shop.limit");
 
             assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
         }
