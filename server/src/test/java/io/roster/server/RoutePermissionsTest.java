@@ -240,6 +240,7 @@ class RoutePermissionsTest {
         List<String> writes = List.of(
                 "roster.v1.Config/Apply",
                 "roster.v1.Config/Delete",
+                "roster.v1.Config/GetDelivery",
                 "roster.v1.Config/Import",
                 "roster.v1.Config/Publish",
                 "roster.v1.Config/Rollback",

@@ -28,6 +28,7 @@ import io.roster.server.admin.drain.PropagationCalls;
 import io.roster.server.admin.namespaces.NamespaceCalls;
 import io.roster.server.admin.namespaces.NamespaceOperations;
 import io.roster.server.admin.rollout.Rollouts;
+import io.roster.server.admin.server.RejectedConfigs;
 import io.roster.server.admin.server.ServerCalls;
 import io.roster.server.admin.server.ServerOperations;
 import io.roster.server.admin.services.EvictionCalls;
@@ -125,7 +126,7 @@ public record Admin(
 
     private ServerServiceDefinition operatorService(DrainCalls drains) {
         UnaryMethods methods = new UnaryMethods(context, OperatorGrpc.getServiceDescriptor());
-        ServerCalls.addTo(methods, context, control);
+        ServerCalls.addTo(methods, context, control, new RejectedConfigs(context, configs));
         new ServiceCalls(context, services).addTo(methods);
         EvictionCalls.addTo(methods, context);
         HealthCalls.addTo(methods, context, health);

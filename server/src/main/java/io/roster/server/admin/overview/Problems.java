@@ -17,6 +17,7 @@ import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Question;
 import io.roster.server.admin.configs.ConfigOperations;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
@@ -112,7 +113,7 @@ final class Problems {
         }
 
         void addRejections(ConfigKey key, int listeners) {
-            if (visible.has(key, Role.OPERATE)) {
+            if (visible.has(key, Role.WRITE)) {
                 rejections.merge(key, listeners, Integer::sum);
             }
         }
@@ -149,6 +150,7 @@ final class Problems {
                     Kind.KIND_REJECTED_CONFIG,
                     ProblemGroup.Entry.newBuilder()
                             .setConfig(Names.message(key))
+                            .setInheritedFrom(inheritedFrom(key))
                             .setFailing(listeners)
                             .build()));
             ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
@@ -162,6 +164,13 @@ final class Problems {
                                     .limit(most)
                                     .toList()));
             return response;
+        }
+
+        private String inheritedFrom(ConfigKey key) {
+            ConfigEntry stored = configs.all().findOrInherit(key);
+            return stored == null || stored.current() == null || stored.key().equals(key)
+                    ? ""
+                    : stored.key().namespace();
         }
 
         private ProblemGroup.Entry entry(ServiceName service) {

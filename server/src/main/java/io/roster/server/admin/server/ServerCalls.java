@@ -30,12 +30,14 @@ public final class ServerCalls {
 
     private ServerCalls() {}
 
-    public static void addTo(UnaryMethods methods, AdminContext context, ServerOperations control) {
-        addServer(methods, context, control);
+    public static void addTo(
+            UnaryMethods methods, AdminContext context, ServerOperations control, RejectedConfigs rejected) {
+        addServer(methods, context, control, rejected);
         addMembers(methods, context);
     }
 
-    private static void addServer(UnaryMethods methods, AdminContext context, ServerOperations control) {
+    private static void addServer(
+            UnaryMethods methods, AdminContext context, ServerOperations control, RejectedConfigs rejected) {
         var summaries = new Question<>(
                 context,
                 OperatorGrpc.getGetServerMethod(),
@@ -43,12 +45,18 @@ public final class ServerCalls {
                         .thenCompose(own -> withProblems(context, request, own, Answers.none())));
         methods.later(OperatorGrpc.getGetServerMethod(), (request, caller) -> {
             context.authorize(caller, "GetServer");
-            return request.getAllServers()
+            CompletableFuture<ServerSummary> summary = request.getAllServers()
                     ? summaries
                             .askOthers(request)
                             .thenCompose(others -> total(context, control, others)
                                     .thenCompose(total -> withProblems(context, request, total, others)))
                     : withProblems(context, request, control.summary(List.of()).build(), Answers.none());
+            return request.getProblemReport()
+                    ? summary.thenCombine(
+                            rejected.report(request.getAllServers()),
+                            (all, more) ->
+                                    all.toBuilder().mergeProblemReport(more).build())
+                    : summary;
         });
         methods.now(OperatorGrpc.getEndStartupGraceMethod(), (request, caller) -> {
             context.authorize(caller, "EndStartupGrace");

@@ -91,6 +91,9 @@ final class ConfigApplyCommand extends ServerCommand {
     @Mixin
     private final RolloutOptions rollout = new RolloutOptions();
 
+    @Mixin
+    private final WaitOptions waiting = new WaitOptions();
+
     @Override
     void run(Connection server, PrintWriter out) throws IOException {
         String checkedSteps = checkedSteps();
@@ -106,11 +109,13 @@ final class ConfigApplyCommand extends ServerCommand {
         }
         ApplyConfigsRequest.Builder request = request(files).setPrune(prunes && gaps.isEmpty());
         // An older server would ignore the rollouts, so they begin with a dry run.
-        ApplyConfigsResponse result = send(
-                server, request.setCheckOnly(isDryRun || checkedSteps != null).build());
+        request.setCheckOnly(isDryRun || checkedSteps != null);
+        DeliveryWait wait = waiting.prepare(this, server, request.build());
+        ApplyConfigsResponse result = send(server, request.build());
         show(result, files, out);
         if (checkedSteps == null || isDryRun || result.getRejected()) {
             conclude(result, out);
+            wait.await(AppliedKeys.of(result), AppliedKeys.revision(result), out);
         } else {
             out.flush();
             request.setCheckOnly(false).setWithPreviousContents(false);

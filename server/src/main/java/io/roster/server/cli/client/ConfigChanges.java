@@ -4,15 +4,19 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
+import io.roster.proto.v1.DeleteConfigResponse;
 import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -57,6 +61,9 @@ final class ConfigChanges {
                         "Publish only if this is the current revision; 0: only if the configuration does not exist.")
         private @Nullable Long ifRevision;
 
+        @Mixin
+        private final WaitOptions waiting = new WaitOptions();
+
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
             if (ifRevision != null && ifRevision < 0) {
@@ -70,7 +77,8 @@ final class ConfigChanges {
             if (ifRevision != null) {
                 request.setExpectedRevision(ifRevision);
             }
-            publish(server, request.build(), out);
+            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            wait.await(List.of(key()), publish(server, request.build(), out), out);
         }
     }
 
@@ -160,16 +168,20 @@ final class ConfigChanges {
                 description = WHY)
         private String message = "";
 
+        @Mixin
+        private final WaitOptions waiting = new WaitOptions();
+
         @Override
-        void run(Connection server, PrintWriter out) {
-            print(
-                    server.configs()
-                            .rollback(RollbackConfigRequest.newBuilder()
-                                    .setKey(key())
-                                    .setToRevision(revision)
-                                    .setMessage(message)
-                                    .build()),
-                    out);
+        void run(Connection server, PrintWriter out) throws IOException {
+            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            PublishConfigResponse published = server.configs()
+                    .rollback(RollbackConfigRequest.newBuilder()
+                            .setKey(key())
+                            .setToRevision(revision)
+                            .setMessage(message)
+                            .build());
+            print(published, out);
+            wait.await(List.of(key()), published.getRevision(), out);
         }
     }
 
@@ -209,19 +221,22 @@ final class ConfigChanges {
                 description = WHY)
         private String message = "";
 
+        @Mixin
+        private final WaitOptions waiting = new WaitOptions();
+
         @Override
-        void run(Connection server, PrintWriter out) {
+        void run(Connection server, PrintWriter out) throws IOException {
             if (revision(server) == 0) {
                 throw notFound();
             }
-            print(
-                    server.configs()
-                            .delete(DeleteConfigRequest.newBuilder()
-                                    .setKey(key())
-                                    .setMessage(message)
-                                    .build()),
-                    "Deleted.",
-                    out);
+            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            DeleteConfigResponse deleted = server.configs()
+                    .delete(DeleteConfigRequest.newBuilder()
+                            .setKey(key())
+                            .setMessage(message)
+                            .build());
+            print(deleted, "Deleted.", out);
+            wait.await(List.of(key()), deleted.getRevision(), out);
         }
     }
 }

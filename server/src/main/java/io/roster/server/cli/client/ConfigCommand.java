@@ -114,8 +114,8 @@ abstract class ConfigCommand extends ServerCommand {
                 .hasCheck();
     }
 
-    /** Publishes a content, and prints the result with its warnings. */
-    final void publish(Connection server, PublishConfigRequest request, PrintWriter out) {
+    /** Publishes a content, and prints the result with its warnings. Returns the revision. */
+    final long publish(Connection server, PublishConfigRequest request, PrintWriter out) {
         PublishConfigResponse published = server.configs().publish(request);
         if (published.hasCheck()) {
             warn(published.getCheck());
@@ -123,6 +123,7 @@ abstract class ConfigCommand extends ServerCommand {
             invocation.warn(OLDER_CHECK);
         }
         print(published, out);
+        return published.getRevision();
     }
 
     /** Prints the warnings of a check, and says if nothing was checked. */

@@ -3,6 +3,7 @@
 package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ConfigHistoryResponse;
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeletedConfig;
@@ -21,6 +22,7 @@ import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,7 +60,17 @@ final class ConfigQueries {
         }
 
         private Table existing(Connection server, ListConfigsRequest.Builder request, PrintWriter out) {
-            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "TYPE", "REVISION", "CHANGED", "BY");
+            Map<ConfigKey, Integer> rejections = isJson() ? Map.of() : ConfigRejections.read(server, invocation);
+            // The last column is blank unless something was rejected.
+            Table table = new Table(
+                    "NAMESPACE",
+                    "GROUP",
+                    "CONFIG",
+                    "TYPE",
+                    "REVISION",
+                    "CHANGED",
+                    "BY",
+                    rejections.isEmpty() ? "" : "PROBLEM");
             do {
                 ListConfigsResponse page = server.configs().list(request.build());
                 if (isJson()) {
@@ -72,10 +84,15 @@ final class ConfigQueries {
                                 each.getType(),
                                 each.getRevision(),
                                 Table.time(each.getChangedAtMs()),
-                                author(each)));
+                                author(each),
+                                problem(rejections.getOrDefault(each.getKey(), 0))));
                 request.setPageToken(page.getNextPageToken());
             } while (!request.getPageToken().isEmpty());
             return table;
+        }
+
+        private static String problem(int rejections) {
+            return rejections == 0 ? "" : "rejected by " + DeliveryText.listeners(rejections);
         }
 
         private Table deleted(Connection server, ListConfigsRequest.Builder request, PrintWriter out) {
@@ -153,7 +170,7 @@ final class ConfigQueries {
                                             : Text.address(each.getAddress(), each.getPort())),
                             each.getApp(),
                             each.getRevision(),
-                            each.getCurrent() ? "yes" : "no",
+                            each.getCurrent() && each.getState() != ConfigListener.State.STATE_REJECTED ? "yes" : "no",
                             each.getGray(),
                             each.getServer(),
                             each.getUser(),

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
+import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.ListMembersResponse;
 import io.roster.proto.v1.MemberProblem;
 import io.roster.proto.v1.ProblemReport;
+import io.roster.proto.v1.RejectedConfig;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.ServiceRef;
 import java.util.List;
@@ -37,6 +39,24 @@ final class StatusProblems {
         }
         if (report.getUnavailableServicesCount() > 0) {
             table.row("Remedy", "start an instance, or see why none gets traffic with roster explain SERVICE");
+        }
+        addRejections(table, report);
+    }
+
+    private static void addRejections(Table table, ProblemReport report) {
+        for (RejectedConfig each : report.getRejectedConfigsList()) {
+            ConfigKey key = ConfigKey.newBuilder()
+                    .setNamespace(each.getNamespace())
+                    .setGroup(each.getGroup())
+                    .setDataId(each.getDataId())
+                    .build();
+            table.row("Problem", DeliveryText.listeners(each.getListeners()) + " rejected " + DeliveryText.name(key));
+        }
+        if (report.getMoreConfigs()) {
+            table.row("Problem", "listeners rejected more configurations");
+        }
+        if (report.getRejectedConfigsCount() > 0) {
+            table.row("Remedy", "see why with roster config listeners CONFIG, then publish a fix or roll it back");
         }
     }
 

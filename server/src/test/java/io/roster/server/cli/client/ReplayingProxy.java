@@ -94,7 +94,8 @@ final class ReplayingProxy implements AutoCloseable {
         // A command waits only briefly for its probe of the port, and then tries gRPC.
         String response = LIVE;
         if (!path.equals("/health/live")) {
-            response = isRecording ? forward(path, request) : replay(path);
+            // A command with --wait reads this although its recording has not. It changes nothing.
+            response = isRecording || path.endsWith("/GetDelivery") ? forward(path, request) : replay(path);
         }
         requests.add(request);
         client.getOutputStream()
@@ -124,6 +125,10 @@ final class ReplayingProxy implements AutoCloseable {
                         .count();
         if (index < recorded.size()) {
             return recorded.get(index);
+        }
+        if (path.endsWith("/Apply") && !recorded.isEmpty()) {
+            // With --wait, a dry run comes first.
+            return recorded.get(recorded.size() - 1);
         }
         // A command that follows a rollout would retry a 502 for minutes.
         return path.endsWith("/GetRollout") ? NOT_RECORDED.replace("502", "404") : NOT_RECORDED;

@@ -18,6 +18,7 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigApply;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigOperations;
+import io.roster.server.admin.configs.DeliveryCall;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.rollout.RolloutCalls;
 import io.roster.server.admin.rollout.Rollouts;
@@ -79,6 +80,9 @@ public final class ConfigCalls {
         methods.later(ConfigGrpc.getDeleteMethod(), calls::delete);
         methods.later(ConfigGrpc.getRollbackMethod(), calls::rollBack);
         methods.now(ConfigGrpc.getHistoryMethod(), calls::history);
+        methods.later(
+                ConfigGrpc.getGetDeliveryMethod(),
+                new DeliveryCall(context.shared().admin(), configs)::get);
         new ConfigListCalls(configs).addTo(methods);
         methods.slow(
                 ConfigGrpc.getImportMethod(),
