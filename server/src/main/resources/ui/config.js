@@ -6,6 +6,7 @@ import { html } from './preact.js';
 import { CompareNamespaces } from './config-compare.js';
 import { origin } from './config-conflict.js';
 import { Delete } from './config-delete.js';
+import { Delivery } from './config-delivery.js';
 import { Editor } from './config-editor.js';
 import { Grays } from './config-grays.js';
 import { History } from './config-history.js';
@@ -51,6 +52,7 @@ export function Config({ path: [namespace, group, dataId] }) {
       ${config && html`<${Delete} config=${config} />`}</div>
     <${Failure} error=${error ?? (rollout.error?.code !== 'not_found' && rollout.error)} />
     ${config && html`<${Inherited} config=${config} /><${Overriding} config=${config} />
+      <${Delivery} config=${config} />
       ${!isPast && progress}
       <${Tabs} key="tabs" label=${t('Configuration')} tabs=${[
         ['content', t('Content'), () => html`<${Editor} config=${config} onPublished=${onPublished} />`],

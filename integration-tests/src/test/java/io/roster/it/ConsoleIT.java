@@ -119,6 +119,25 @@ class ConsoleIT {
     }
 
     @Test
+    void aRejectedPublicationShowsItsReasonAndCanBeRestored() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient one = server.client().build();
+                RosterClient two = server.client().build();
+                RosterClient heir = server.client().namespace("test").build()) {
+            one.configs().publish("shop.yaml", "limit: 5");
+            one.configs().publish("other.yaml", "limit: 5");
+            for (RosterClient each : List.of(one, two, heir)) {
+                each.configs().subscribe("shop.yaml", config -> {
+                    if (config.isPresent() && config.get().content().contains("900")) {
+                        throw new IllegalArgumentException("the limit is <b>too high</b>");
+                    }
+                });
+            }
+            run("delivery", server.port());
+        }
+    }
+
+    @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run("proxy", server.port());

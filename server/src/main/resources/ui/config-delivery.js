@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// What became of the last change of a configuration.
+import { html, useRef, useState } from './preact.js';
+import { call } from './api.js';
+import { mayWrite } from './config-parts.js';
+import { ReplaceDialog } from './config-review.js';
+import { isInherited } from './config-versions.js';
+import { silence, usePoll } from './poll.js';
+import { count, t } from './text.js';
+
+/** @import { ConfigState, Version } from './config-versions.js' */
+/**
+ * A ConfigDelivery of the API.
+ * @typedef {{ revision?: string, applied?: number, needsRestart?: number, delivered?: number, pending?: number,
+ *   rejected?: number, otherVersion?: number, silentMembers?: string[], awaitsReconnects?: boolean,
+ *   rejections?: { namespace: string, reason: string, listeners: number }[] }} Summary
+ */
+
+const PAUSE_MS = 1500;
+
+/**
+ * Polls the summary. It stops at a denial, since each one is written to the audit log.
+ * @param {object} request
+ * @returns {import('./poll.js').Polled<Summary | undefined>}
+ */
+function useSummary(request) {
+  const isDenied = useRef(false);
+  return usePoll(async () => (isDenied.current ? undefined : call('Config/GetDelivery', request).catch((error) => {
+    isDenied.current = error.code === 'permission_denied';
+    if (!isDenied.current && error.code !== 'unimplemented') throw error;
+  })), PAUSE_MS);
+}
+
+/** The sentences about the listeners that have not rejected it. @param {Summary} summary */
+const sentencesOf = (summary) => [
+  summary.applied && t('Applied: {0}.', count(summary.applied)),
+  summary.needsRestart && t('Waiting for a restart: {0}.', count(summary.needsRestart)),
+  summary.delivered && t('Delivered without a report: {0}.', count(summary.delivered)),
+  summary.pending && t('Pending: {0}.', count(summary.pending)),
+  summary.otherVersion && t('On another version: {0}.', count(summary.otherVersion)),
+  silence(summary)?.message,
+  summary.awaitsReconnects && t('A server is starting, stopping or behind, so listeners may be missing.'),
+].filter(Boolean).join(' ');
+
+/**
+ * The outcome of one version. That nothing listens is worth a line only for a new one. The children are the remedy.
+ * @param {{ config: ConfigState, version: Version, isNew: boolean, children?: unknown }} props
+ */
+function Outcome({ config: { key }, version, isNew, children }) {
+  const { data, error } = useSummary({ key, gray: version.gray });
+  const revision = count(version.revision);
+  const name = version.gray ? t('Gray release {0}', version.gray) : t('Revision {0}', revision);
+  // A member that lags behind, or is ahead, counts another version.
+  const summary = isInherited(key, version) || data?.revision === version.revision ? data : undefined;
+  if (error) return html`<p class="warn">${t('{0}: the state of its listeners is unknown.', name)}</p>`;
+  if (!summary) return null;
+  const { applied = 0, needsRestart = 0, delivered = 0, pending = 0, rejected = 0, rejections = [] } = summary;
+  const total = applied + needsRestart + delivered + pending + rejected;
+  if (rejected) {
+    return html`<div class="notice error" role="alert"><div>
+        <strong>${t('{0}: {1} of {2} listeners rejected it.', name, count(rejected), count(total))}</strong>
+        ${' '}${sentencesOf(summary)}
+        <ul>${rejections.map(({ namespace, reason, listeners }) => html`<li>${namespace === key.namespace
+          ? t('{0} rejected: {1}', count(listeners), reason)
+          : t('{0} rejected in {1}: {2}', count(listeners), namespace, reason)}</li>`)}</ul></div>
+      ${children}</div>`;
+  }
+  if (!total && !isNew) return null;
+  const isOpen = pending || needsRestart || summary.silentMembers || summary.awaitsReconnects;
+  return html`<p class=${isOpen ? 'warn' : 'soft'}>${total
+    ? t('{0}, listeners: {1}.', name, count(total)) : t('{0} reaches no listener now.', name)}
+    ${' '}${sentencesOf(summary)}</p>`;
+}
+
+/** @param {{ config: ConfigState }} props */
+export function Delivery({ config }) {
+  const { key, stable, versions, grays } = config;
+  const [firstSeen] = useState([stable, ...grays].map((each) => each.revision));
+  // The dialog outlives the notice, which ends when the rejecting listeners leave.
+  const [restored, setRestored] = useState(null);
+  if (!mayWrite(key)) return null;
+  const previous = isInherited(key, stable) ? undefined : versions.filter((each) => !each.gray && !each.removed)[1];
+  const shown = [stable, ...grays.filter((each) => each.revision === versions[0]?.revision)];
+  /** @param {object} request */
+  const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
+  return html`<div class="config-delivery" aria-live="polite">
+    ${shown.filter((each) => each.revision !== '0').map((each) => html`<${Outcome} key=${each.revision}
+        config=${config} version=${each} isNew=${!firstSeen.includes(each.revision)}>
+      ${each === stable && previous && html`<button type="button" onClick=${() => setRestored(previous)}>
+        ${t('Restore the previous content')}</button>`}<//>`)}</div>
+    ${restored && html`<${ReplaceDialog} config=${config} version=${restored} run=${restore} button=${t('Restore')}
+      title=${t('Restore revision {0}', count(restored.revision))} onClose=${() => setRestored(null)} />`}`;
+}
