@@ -12,6 +12,8 @@ export const chinese = {
   'A deregistration completes when all subscribers have the new list, or after {0}.':
     '所有订阅者都有新列表后才响应注销，最迟 {0}。',
   'A file holds one namespace.': '一个文件只包含一个命名空间。',
+  'A member may be too old for a query or a deadline. Upgrade and start all members.':
+    '某个成员的版本可能过旧，不支持查询或截止时间。请升级并启动所有成员。',
   'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',
@@ -126,6 +128,8 @@ export const chinese = {
   'Dark': '深色',
   'Dashed lines are matched by address.': '虚线表示按地址匹配。',
   'Days': '天数',
+  'Deadline of each step, in minutes': '每个阶段的截止时间（分钟）',
+  'Deadline of each step: {0}.': '每个阶段的截止时间：{0}。',
   'Decide': '处理',
   'Decision': '决定',
   'Delete': '删除',
@@ -184,6 +188,7 @@ export const chinese = {
   'Export from {0}': '从 {0} 导出',
   'Export selected': '导出所选',
   'Exported from {0}: {1}.': '已从 {0} 导出 {1} 个。',
+  'Fails if:': '失败条件：',
   'File': '文件',
   'Filter neighbours': '筛选相邻节点',
   'Filter rows': '筛选行',
@@ -402,6 +407,7 @@ export const chinese = {
   'Roles': '角色',
   'Roll back': '回滚',
   'Roll back cut-over': '全部切换回去',
+  'Roll back if this PromQL query returns a result': '此 PromQL 查询返回结果时回滚',
   'Rolled back: {0}.': '已回滚：{0}。',
   'Running rollouts': '进行中的灰度发布',
   'Save': '保存',
@@ -770,6 +776,7 @@ export const chinese = {
     '{0} %：{2} 个应用中有 {1} 个已收到，已健康 {3}，需要 {4}。',
   '{0} added': '新增 {0} 个',
   '{0} ago': '{0}前',
+  '{0} applied, {1} delivered, {2} need a restart.': '{0} 个已应用，{1} 个已送达，{2} 个需要重启。',
   '{0} applied, {1} delivered.': '{0} 个已应用，{1} 个已送达。',
   '{0} committed by a quorum, {1} applied on this server': '多数派已提交 {0}，本服务器已应用 {1}',
   '{0} could not be loaded. Reload the page.': '无法加载 {0}，请刷新页面。',

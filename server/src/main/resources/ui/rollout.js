@@ -26,17 +26,32 @@ const reasonOf = ({ reason = '', codedReason }) => fromServer(reason, codedReaso
 const progress = (rollout) => t('{0} %: {1} of {2} applications have it, healthy for {3} of {4}.',
   number(rollout.percent), count(rollout.reached), count(rollout.programs), duration(rollout.healthyMs), duration(rollout.stepMs));
 
+const reports = ({ reached, applied, needsRestart }) => (number(needsRestart)
+  ? t('{0} applied, {1} delivered, {2} need a restart.',
+    count(applied), count(number(reached) - number(applied) - number(needsRestart)), count(needsRestart))
+  : t('{0} applied, {1} delivered.', count(applied), count(number(reached) - number(applied))));
+
 /** The fields that startRollout reads. */
 export const RolloutFields = () => html`
   <p class="soft">${t('In each step, the applications must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
   <div class="row">
     <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
-    <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, user:NAME" /></label></div>`;
+    <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, user:NAME" /></label></div>
+  <div class="row">
+    <label class="wide">${t('Roll back if this PromQL query returns a result')}<input name="failIf" class="mono" maxlength="2000"
+      placeholder=${'rate(errors_total{instance=~"$instances"}[1m]) > 1'} /></label>
+    <label>${t('Deadline of each step, in minutes')}<input name="deadline" type="number" min="0.01" step="any" /></label></div>`;
 
 /** @param {object} publish @param {Record<string, string>} fields */
-export function startRollout(publish, { steps, excluded }) {
+export async function startRollout(publish, { steps, excluded, failIf, deadline }) {
   const exclusions = excluded.split(',').map((each) => each.trim()).filter(Boolean).map(exclusion);
-  return call('Config/StartRollout', { publish, steps, exclusions });
+  const criteria = { failIf: failIf.trim() || undefined, deadlineMs: Math.round(Number(deadline) * 60000) || undefined };
+  // Behind a load balancer, an older member could get the request and would ignore these fields.
+  if ((criteria.failIf || criteria.deadlineMs)
+    && !(await call('Config/ListRollouts', { namespace: publish.key.namespace })).supportsCriteria) {
+    throw new Error(t('A member may be too old for a query or a deadline. Upgrade and start all members.'));
+  }
+  return call('Config/StartRollout', { publish, steps, exclusions, ...criteria });
 }
 
 const Steps = ({ rollout }) => html`<ol class="rollout-steps" aria-label=${t('Steps')}>
@@ -96,9 +111,11 @@ export function Rollout({ config, data, reload }) {
         <${Action} question=${t('These applications return to the main version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
         <${Action} question=${promotion} run=${change('EndRollout', { finish: true })}>${t('Publish for all')}<//></div>`}</div>
     ${isRunning && html`<${NewerAncestor} config=${config} /><${Steps} rollout=${data} />
-      <p>${progress(data)} ${t('{0} applied, {1} delivered.', count(data.applied), count(number(data.reached) - number(data.applied)))} ${reason}</p>
+      <p>${progress(data)} ${reports(data)} ${reason}</p>
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
     <p role="status" class=${isFinished ? 'good' : 'bad'}>${!isRunning && outcome}</p>
+    ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
+    ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
     <${Clients} rollout=${data} change=${change} />
   </section>`;
 }

@@ -70,6 +70,7 @@ class ArchitectureTest {
             "security.LoginTokens",
             "security.oidc.IssuedToken",
             // The operator's files, and responses of servers that the operator has named.
+            "admin.rollout.PrometheusDecoder",
             "migration.nacos.NacosHttp",
             "security.IssuerEntry",
             "security.UsersEditor",

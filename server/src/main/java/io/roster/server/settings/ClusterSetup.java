@@ -100,6 +100,7 @@ public final class ClusterSetup {
                 equal.put(setting.key(), values.text(setting));
             }
         }
+        equal.put(Setting.PROMETHEUS_URL.key(), values.text(Setting.PROMETHEUS_URL));
         Path users = server.users();
         try {
             equal.put(

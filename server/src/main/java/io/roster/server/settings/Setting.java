@@ -443,6 +443,23 @@ public enum Setting {
             ValueType.text("RULES", AddressRules.EXPECTED),
             "Replaces wrong addresses of ephemeral instances in all services. The word connection stands for the address from"
                     + " which the client connects."),
+    PROMETHEUS_URL(
+            Group.TRAFFIC,
+            "",
+            ValueType.text(
+                    "URL", "an http or https URL without credentials or parameters, such as http://prometheus:9090"),
+            "Prometheus that runs the queries of canary rollouts (--fail-if). Operators of any configuration can "
+                    + "thereby read its metrics."),
+    PROMETHEUS_USER(
+            Group.TRAFFIC,
+            "",
+            ValueType.text("NAME", "a string"),
+            "User for basic authentication at prometheus-url. Requires prometheus-secret-file."),
+    PROMETHEUS_SECRET_FILE(
+            Group.TRAFFIC,
+            "",
+            ValueType.FILE,
+            "File with the password of prometheus-user or, without a user, a bearer token. Read for each query."),
     TLS_CERT(
             Group.SECURITY,
             "",

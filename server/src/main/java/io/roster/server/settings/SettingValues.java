@@ -9,6 +9,8 @@ import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.core.model.Zones;
 import io.roster.server.text.Durations;
 import io.roster.server.text.Text;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ final class SettingValues {
     private static final Pattern SHARE = Pattern.compile("0(\\.[0-9]{1,9})?|1(\\.0{1,9})?");
 
     private static final Pattern PATH_PREFIX = Pattern.compile("/|(/[A-Za-z0-9._~-]+)*");
+    private static final Pattern URL = Pattern.compile("https?://[^@?#]+");
     private static final Pattern LEVEL = Pattern.compile("(?i)ALL|TRACE|DEBUG|INFO|WARN|ERROR|OFF");
 
     private final Map<Setting, String> texts;
@@ -50,6 +53,7 @@ final class SettingValues {
     /** Checks the numbers, the flags, the traffic settings and the level of the log. */
     void check() {
         traffic();
+        checkUrl(Setting.PROMETHEUS_URL);
         for (Setting setting : Setting.values()) {
             if (setting.type().isNumber()
                     && !(text(setting).isEmpty() && setting.defaultValue().isEmpty())) {
@@ -60,6 +64,22 @@ final class SettingValues {
         }
         if (!LEVEL.matcher(text(Setting.LOG_LEVEL)).matches()) {
             throw ConfigException.of(Setting.LOG_LEVEL, text(Setting.LOG_LEVEL), Setting.LOG_LEVEL.range());
+        }
+    }
+
+    /** Settings are logged and shown, so a URL must have no secret. A rejected one may, and is not repeated. */
+    private void checkUrl(Setting setting) {
+        if (!text(setting).isEmpty() && !isPlainUrl(text(setting))) {
+            throw ConfigException.of(setting, "not a valid URL", setting.range());
+        }
+    }
+
+    private static boolean isPlainUrl(String text) {
+        try {
+            URI url = new URI(text);
+            return URL.matcher(text).matches() && url.getHost() != null && url.getPort() <= 65_535;
+        } catch (URISyntaxException malformed) {
+            return false;
         }
     }
 

@@ -124,7 +124,11 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
         if (deadlineMs != 0 && steps.all().stream().anyMatch(step -> step.timeMs() >= deadlineMs)) {
             throw RegistryException.invalid("deadline_ms", deadlineMs, RolloutText.VALID_DEADLINE.of(steps.text()));
         }
-        return new Criteria(NativeDecoder.label("fail_if", request.getFailIf(), MAX_QUERY_LENGTH), deadlineMs);
+        String query = NativeDecoder.label("fail_if", request.getFailIf(), MAX_QUERY_LENGTH);
+        if (Query.comparesAsString(query)) {
+            throw RegistryException.invalid("fail_if", query, RolloutText.VALID_PLACEHOLDER.of());
+        }
+        return new Criteria(query, deadlineMs);
     }
 
     private ListRolloutsResponse list(ListRolloutsRequest request, Caller caller) {
@@ -139,8 +143,9 @@ public record RolloutCalls(AdminContext context, ConfigOperations configs, Confi
             wanted = wanted.and(key -> key.compareTo(after) > 0);
         }
         List<RolloutStatus> found = request.getIncludeEnded() ? rollouts.list(wanted) : running(wanted);
-        ListRolloutsResponse.Builder response =
-                ListRolloutsResponse.newBuilder().setMore(found.size() > PAGE_SIZE);
+        ListRolloutsResponse.Builder response = ListRolloutsResponse.newBuilder()
+                .setMore(found.size() > PAGE_SIZE)
+                .setSupportsCriteria(configs.supportsRolloutRules());
         found.stream()
                 .limit(PAGE_SIZE)
                 .forEach(each -> response.addRollouts(encoder(caller, each).summary()));

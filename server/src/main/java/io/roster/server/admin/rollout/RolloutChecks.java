@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,19 @@ final class RolloutChecks implements AutoCloseable {
     private final AdminContext context;
     private final ConfigOperations configs;
     private final Observer observer;
+    private final Prometheus prometheus;
     private final Map<ConfigKey, Check> last = new ConcurrentHashMap<>();
+    private final Map<RolloutId, QueryResults> queries = new ConcurrentHashMap<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean isClosed;
+
+    private record RolloutId(ConfigKey key, long revision) {
+
+        static RolloutId of(ConfigEntry entry) {
+            return new RolloutId(
+                    entry.key(), Objects.requireNonNull(entry.lastRollout()).revision());
+        }
+    }
 
     /**
      * One check of a rollout.
@@ -74,10 +85,11 @@ final class RolloutChecks implements AutoCloseable {
         }
     }
 
-    RolloutChecks(AdminContext context, ConfigOperations configs, Observer observer) {
+    RolloutChecks(AdminContext context, ConfigOperations configs, Observer observer, Prometheus prometheus) {
         this.context = context;
         this.configs = configs;
         this.observer = observer;
+        this.prometheus = prometheus;
         configs.listen(key -> start());
         start();
     }
@@ -94,7 +106,7 @@ final class RolloutChecks implements AutoCloseable {
         Verdict verdict = Judge.check(
                 rollout,
                 seen,
-                Analysis.PASSED,
+                rollout.criteria().failIf().isEmpty() ? Analysis.PASSED : QueryResults.AWAITED,
                 Verdict.Timers.NONE,
                 0,
                 context.registry().clock().rising().nowMs());
@@ -125,6 +137,7 @@ final class RolloutChecks implements AutoCloseable {
             }
         } finally {
             last.clear();
+            queries.clear();
             isChecking.set(false);
         }
         start();
@@ -133,6 +146,7 @@ final class RolloutChecks implements AutoCloseable {
     private void checkAll() {
         List<ConfigEntry> running = configs.all().rollingOut();
         last.keySet().retainAll(running.stream().map(ConfigEntry::key).collect(Collectors.toSet()));
+        queries.keySet().retainAll(running.stream().map(RolloutId::of).collect(Collectors.toSet()));
         // All questions are sent first, so a frozen member delays the round only once.
         List<CompletableFuture<Observation>> observations = running.stream()
                 .map(entry -> CompletableFuture.completedFuture(entry.key()).thenCompose(observer::observe))
@@ -159,15 +173,18 @@ final class RolloutChecks implements AutoCloseable {
                 : Math.min(context.registry().nowMs() - before.atMs(), observer.pauseMs() + MAX_DELAY_MS);
         // Without a quorum, this member may miss what happens to the clients. Its timers start again afterwards.
         boolean isStale = context.members().readIndex().mayBeStale();
-        Verdict verdict = Judge.check(
-                rollout,
+        Verdict verdict = withAnalysis(
+                entry,
                 seen,
-                Analysis.PASSED,
-                before == null || isStale
-                        ? Verdict.Timers.NONE
-                        : before.verdict().timers(),
-                elapsedMs,
-                context.registry().clock().rising().nowMs());
+                analysis -> Judge.check(
+                        rollout,
+                        seen,
+                        analysis,
+                        before == null || isStale
+                                ? Verdict.Timers.NONE
+                                : before.verdict().timers(),
+                        elapsedMs,
+                        context.registry().clock().rising().nowMs()));
         remember(key, verdict, verdict.reason(), seen);
         if (ReleasedRollouts.running(entry) != null) {
             // The verdict has chosen the clients that have the content.
@@ -184,6 +201,41 @@ final class RolloutChecks implements AutoCloseable {
         } else if (verdict.changes(rollout)) {
             store(key, rollout, verdict, verdict.progress());
         }
+    }
+
+    /** Judges with the results so far. The next query follows the verdict, which says whether it covers the step. */
+    private Verdict withAnalysis(ConfigEntry entry, Observation seen, Function<Analysis, Verdict> judge) {
+        Rollout rollout = Objects.requireNonNull(entry.lastRollout());
+        if (rollout.criteria().failIf().isEmpty()) {
+            return judge.apply(Analysis.PASSED);
+        }
+        if (!prometheus.isSet()) {
+            return verdict(judge, Prometheus.NOT_SET);
+        }
+        QueryResults results = queries.computeIfAbsent(RolloutId.of(entry), first -> new QueryResults(prometheus::ask));
+        Query query = Query.of(rollout.criteria().failIf(), rollout.progress(), seen);
+        int step = rollout.progress().step();
+        long nowMs = context.registry().nowMs();
+        Verdict verdict = verdict(judge, results.analysis(query, step, nowMs, observer.pauseMs()));
+        if (verdict.outcome() == null) {
+            results.onChecked(query, step, verdict.healthyMs() >= rollout.step().timeMs(), nowMs);
+        }
+        return verdict;
+    }
+
+    /** An error keeps a rollout from choosing its first clients. That, and not the clients, is then the reason. */
+    private static Verdict verdict(Function<Analysis, Verdict> judge, Analysis analysis) {
+        Verdict verdict = judge.apply(analysis);
+        return analysis.state() == Analysis.State.ERROR
+                        && verdict.progress().places().isEmpty()
+                ? new Verdict(
+                        verdict.progress(),
+                        verdict.outcome(),
+                        analysis.detail(),
+                        verdict.healthyMs(),
+                        verdict.mayExpose(),
+                        verdict.timers())
+                : verdict;
     }
 
     private static Progress asReleased(Progress progress) {

@@ -45,6 +45,7 @@ public final class Rollouts implements AutoCloseable {
     private final AdminContext context;
     private final ConfigOperations configs;
     private final Observer observer;
+    private final Prometheus prometheus;
     private final RolloutChecks checks;
     private final StartingClients starting;
 
@@ -52,7 +53,8 @@ public final class Rollouts implements AutoCloseable {
         this.context = context;
         this.configs = configs;
         observer = new Observer(context, configs);
-        checks = new RolloutChecks(context, configs, observer);
+        prometheus = new Prometheus(context.server().settings());
+        checks = new RolloutChecks(context, configs, observer, prometheus);
         starting = new StartingClients(context, configs, checks);
     }
 
@@ -61,7 +63,8 @@ public final class Rollouts implements AutoCloseable {
     }
 
     /**
-     * Starts a rollout, and records that in the audit log. FAILED_PRECONDITION if clients listen and none fits the first step.
+     * Starts a rollout, and records that in the audit log. FAILED_PRECONDITION if clients listen and none fits the
+     * first step, or if the query does not pass before any client has the content.
      *
      * @param publish the checked content, without a gray version
      */
@@ -76,6 +79,14 @@ public final class Rollouts implements AutoCloseable {
         Observation seen = observer.observe(key).join();
         Progress first = CanarySelection.first(
                 steps, excluded, seen, context.registry().clock().rising().nowMs());
+        if (!criteria.equals(Rollout.Criteria.DEFAULT) && !configs.supportsRolloutRules()) {
+            throw notStarted(RolloutText.CRITERIA_NEED_UPGRADE.of());
+        }
+        ConfigEntry entry = configs.all().find(key);
+        // If one runs, the log rejects this start or recognizes a repeated request.
+        if (!criteria.failIf().isEmpty() && (entry == null || !entry.isRollingOut())) {
+            tryQuery(Query.of(criteria.failIf(), first, seen), first);
+        }
         var start = new ConfigCommand.StartRollout(
                 key,
                 publish.content(),
@@ -160,6 +171,24 @@ public final class Rollouts implements AutoCloseable {
     @Override
     public void close() {
         checks.close();
+    }
+
+    /** While no client is chosen, only an error counts. */
+    private void tryQuery(Query query, Progress first) {
+        Analysis result = prometheus.ask(query).join();
+        if (result.state() == Analysis.State.ERROR) {
+            throw notStarted(result.detail());
+        }
+        if (query.isBlind() && !first.places().isEmpty()) {
+            throw notStarted(RolloutText.QUERY_NAMES_NONE.of());
+        }
+        if (!query.isBlind() && result.state() == Analysis.State.FAILED) {
+            throw notStarted(RolloutText.QUERY_FAILS_ALREADY.of(result.detail()));
+        }
+    }
+
+    private static RegistryException notStarted(Sentence cause) {
+        return RegistryException.precondition(RolloutText.NOT_STARTED.of(cause));
     }
 
     private Optional<RolloutStatus> statusOf(ConfigEntry entry) {

@@ -125,9 +125,10 @@ final class ConfigApplyCommand extends ServerCommand {
 
     /** Null without rollouts. Malformed steps are an error even if no file needs them yet. */
     private @Nullable String checkedSteps() {
-        if (steps == null && rollout.areGiven()) {
+        if (rollout.areGiven() && steps == null) {
             throw invocation.wrong("the options of a rollout need --rollout");
         }
+        rollout.warnOfMissingPlaceholder(invocation);
         try {
             return steps == null ? null : Steps.of(steps).text();
         } catch (RegistryException malformed) {

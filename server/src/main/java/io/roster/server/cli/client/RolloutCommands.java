@@ -60,6 +60,7 @@ final class RolloutCommands {
         final void end(Rollout rollout, PrintWriter out) {
             print(rollout, out);
             if (!isJson()) {
+                RolloutText.printCriteria(rollout, out);
                 RolloutText.printClients(rollout, out);
             }
             if (rollout.getState() == Rollout.State.STATE_WITHDRAWN) {
@@ -117,6 +118,8 @@ final class RolloutCommands {
 
         @Override
         void run(Connection server, PrintWriter out) throws IOException {
+            options.warnOfMissingPlaceholder(invocation);
+            options.checkSupported(server, key().getNamespace());
             Rollout started = server.configs().startRollout(request(server));
             if (started.hasCheck()) {
                 warn(started.getCheck());

@@ -4,6 +4,7 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutClient;
+import io.roster.server.text.Durations;
 import java.io.PrintWriter;
 
 /** Describes rollouts for people. Stateless. */
@@ -21,10 +22,13 @@ final class RolloutText {
     }
 
     private static String progress(Rollout rollout) {
+        int restarts = rollout.getNeedsRestart();
         String reports = rollout.getReached() == 0
                 ? ""
-                : " (" + rollout.getApplied() + " applied, " + (rollout.getReached() - rollout.getApplied())
-                        + " delivered)";
+                : " (" + rollout.getApplied() + " applied, " + (rollout.getReached() - rollout.getApplied() - restarts)
+                        + " delivered"
+                        + (restarts == 0 ? "" : ", " + restarts + (restarts == 1 ? " needs" : " need") + " a restart")
+                        + ')';
         return rollout.getPercent() + " %: " + rollout.getReached() + " of " + rollout.getPrograms()
                 + " programs have it" + reports + ", healthy for " + Table.duration(rollout.getHealthyMs())
                 + " of " + Table.duration(rollout.getStepMs())
@@ -36,6 +40,17 @@ final class RolloutText {
             return Table.words(rollout.getOutcome());
         }
         return rollout.getPaused() ? "paused" : "running";
+    }
+
+    /** Prints the query and the deadline, if they were given. */
+    static void printCriteria(Rollout rollout, PrintWriter out) {
+        if (!rollout.getFailIf().isEmpty()) {
+            out.println(
+                    "Fails if: " + Table.printable(rollout.getFailIf().strip().replaceAll("\\s*\\R\\s*", " ")));
+        }
+        if (rollout.getDeadlineMs() != 0) {
+            out.println("Deadline of each step: " + Durations.canonical(rollout.getDeadlineMs()));
+        }
     }
 
     /** Prints the chosen, failed and excluded clients, if there are any. */
