@@ -48,22 +48,16 @@ class RolloutScenarios {
             Wait.until(
                     "a step that goes on", () -> status(site).path("healthyMs").asLong() > healthyMs + 1_000);
 
-            // As under a supervisor, the application crashes, gets the content again, and crashes again.
+            // As under a supervisor, the application crashes and starts again.
             Application crashing = canaries.stream()
                     .max(Comparator.comparing(Application::library))
                     .orElseThrow();
             crashing.kill();
             test.start(List.of(crashing));
-            // A start that takes more than 30 s, as on a busy machine, rolls it back already.
-            Wait.until(
-                    "the content in the successor",
-                    () -> crashing.configs().contains(BAD) || status(site).has("outcome"));
-            test.awaitConnected();
-            crashing.kill();
-            test.start(List.of(crashing));
 
             assertThat(command.exitCode()).as("%s", command.output()).isEqualTo(3);
-            assertThat(String.join("\n", command.output())).contains("Withdrawn", crashing.service());
+            assertThat(String.join("\n", command.output()))
+                    .contains("Withdrawn", crashing.service(), "counts as crashed");
             test.awaitConfig(STABLE);
             assertThat(reached(test, BAD)).isSubsetOf(canaries);
         }

@@ -150,7 +150,7 @@ class PasswordChangeIT {
             JsonNode rollout = fleet.call("Config/GetRollout {'key':{'dataId':'secret'}}");
             assertThat(rollout.path("reason").asText())
                     .contains("has not received the content")
-                    .doesNotContain("outage");
+                    .doesNotContain("has not returned");
             assertThat(rollout.path("programs").asInt()).isEqualTo(2);
             assertThat(rollout.path("reached").asInt()).isZero();
         });
