@@ -21,12 +21,19 @@ final class StallingProxy implements AutoCloseable {
 
     private final ServerSocket listener;
     private final int target;
+    private final InetAddress source;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile boolean stalled;
     private volatile long delayMs;
 
     StallingProxy(int target) throws IOException {
+        this(target, InetAddress.getLoopbackAddress());
+    }
+
+    /** @param source the address that the server sees */
+    StallingProxy(int target, InetAddress source) throws IOException {
         this.target = target;
+        this.source = source;
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         daemon(this::accept);
     }
@@ -64,15 +71,22 @@ final class StallingProxy implements AutoCloseable {
     private void accept() {
         while (!listener.isClosed()) {
             try {
-                Socket client = listener.accept();
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
-                sockets.add(client);
-                sockets.add(server);
-                daemon(() -> pass(client, server, () -> 0));
-                daemon(() -> pass(server, client, () -> delayMs));
+                forward(listener.accept());
             } catch (IOException closed) {
                 return;
             }
+        }
+    }
+
+    private void forward(Socket client) {
+        try {
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), target, source, 0);
+            sockets.add(client);
+            sockets.add(server);
+            daemon(() -> pass(client, server, () -> 0));
+            daemon(() -> pass(server, client, () -> delayMs));
+        } catch (IOException refused) {
+            reset(client);
         }
     }
 
@@ -83,9 +97,8 @@ final class StallingProxy implements AutoCloseable {
             OutputStream output = to.getOutputStream();
             for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delay.getAsLong()));
-                if (!stalled) {
-                    output.write(buffer, 0, count);
-                    output.flush();
+                if (!stalled && !write(output, buffer, count)) {
+                    return;
                 }
             }
             if (!stalled) {
@@ -93,8 +106,19 @@ final class StallingProxy implements AutoCloseable {
             }
         } catch (IOException broken) {
             if (!stalled) {
-                cut();
+                reset(from);
+                reset(to);
             }
+        }
+    }
+
+    /** If the receiver is gone, the other direction ends the connection, after it has forwarded the last bytes. */
+    private static boolean write(OutputStream output, byte[] buffer, int count) {
+        try {
+            output.write(buffer, 0, count);
+            return true;
+        } catch (IOException gone) {
+            return false;
         }
     }
 
