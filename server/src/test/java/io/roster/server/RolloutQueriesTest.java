@@ -8,6 +8,7 @@ import static io.roster.server.fixture.ScriptedPrometheus.vector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.ScriptedPrometheus;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -62,6 +63,16 @@ class RolloutQueriesTest extends Sites {
 
         assertThat(site.contents("a.yaml")).containsExactly("limit: 1");
         assertThat(run(0, "rollout list --all")).hasLineCount(1);
+    }
+
+    @Test
+    void aRolloutWithADeadlineMayBeTheFirstChangeOfACluster() {
+        Site member = cluster(List.of(Ports.free(), Ports.free()), Map.of()).get(0);
+
+        eventually(() -> member.roster(
+                "rollout", "start", "b.yaml", folder.resolve("files/a.yaml").toString(), "--detach", "--deadline=1h"));
+
+        assertThat(member.roster("rollout", "status", "b.yaml")).contains("Deadline of each step: 1h");
     }
 
     @Test

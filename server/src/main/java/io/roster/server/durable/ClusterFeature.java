@@ -7,10 +7,9 @@ package io.roster.server.durable;
  * members; see {@link DurableStore#supports}. A feature leaves this list when the oldest supported member has it.
  */
 public enum ClusterFeature {
-    APPLY_WITH_ROLLOUTS(4, "config apply --rollout"),
     LOGIN_REVOCATION(4, "revoking logins"),
     MEMBERS_IN_LOG(4, "keeping the members in the Raft log"),
-    ROLLOUT_RULES(4, "the present rules of canary rollouts");
+    ROLLOUT_RULES(4, "the present rules of rollouts, and config apply --rollout");
 
     private final int version;
     private final String description;

@@ -280,7 +280,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public boolean supportsRolloutRules() {
-        return supports(ClusterFeature.ROLLOUT_RULES);
+        // A new cluster has no version yet. Its log checks the first command.
+        return commands.view().clusterVersion() == 0 || supports(ClusterFeature.ROLLOUT_RULES);
     }
 
     /** What fails in the background. */

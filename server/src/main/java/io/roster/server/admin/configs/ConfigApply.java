@@ -13,7 +13,6 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.durable.ClusterFeature;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.Caller;
@@ -41,13 +40,11 @@ public final class ConfigApply {
     /** Of the files, and of the configurations without one. They make one entry of the Raft log. */
     private static final int MAX_CONFIGS = 10_000;
 
-    private final AdminContext context;
     private final ConfigOperations configs;
     private final ConfigChecks checks;
     private final ListenerSearch listeners;
 
     public ConfigApply(AdminContext context, ConfigOperations configs, ConfigChecks checks) {
-        this.context = context;
         this.configs = configs;
         this.checks = checks;
         this.listeners = new ListenerSearch(context, configs);
@@ -96,8 +93,7 @@ public final class ConfigApply {
 
     /** Behind a load balancer, the caller's next request may reach any member. An older one would publish for all. */
     private void checkMembersAreUpgraded() {
-        int version = context.server().durableLog().get().clusterVersion();
-        if (!context.members().all().isEmpty() && !ClusterFeature.APPLY_WITH_ROLLOUTS.isIn(version)) {
+        if (!configs.supportsRolloutRules()) {
             throw RegistryException.precondition("nothing was applied: a member may be too old for an apply with"
                     + " rollouts (see roster members). Upgrade and start all members, or use rollout start");
         }

@@ -216,7 +216,7 @@ final class Judge {
         if (!seen.unsettled().isEmpty()) {
             return RolloutText.PARTIAL_VIEW.of(String.join(", ", seen.unsettled()));
         }
-        if (next.places().isEmpty()) {
+        if (next.places().isEmpty() && analysis.state() != Analysis.State.ERROR) {
             return isPaused() ? Sentence.EMPTY : RolloutTexts.noneFits(fleet.size(), rollout.step());
         }
         boolean isAnalysisAwaited = analysis.state() == Analysis.State.ERROR || awaited.isEmpty();

@@ -6,6 +6,8 @@ import com.google.common.net.InetAddresses;
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Place;
+import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
@@ -65,6 +67,17 @@ record Query(String template, String instances) {
             }
         }
         return new Query(template, names.isEmpty() ? "" : '(' + String.join("|", names) + ')');
+    }
+
+    /** The progress without the clients that have just started: a query for absent series would fail them. */
+    static Progress scraped(Rollout rollout, long nowMs) {
+        long firstScrapeMs = Math.min(Rules.RESTART_MS, rollout.step().timeMs() / 2);
+        return rollout.progress()
+                .withPlaces(rollout.progress().places().stream()
+                        .filter(place -> !place.has(Place.Mark.STARTING))
+                        .filter(place ->
+                                !place.has(Place.Mark.TESTS_STARTUP) || nowMs - place.chosenMs() >= firstScrapeMs)
+                        .toList());
     }
 
     /** Whether it has {@code =} in place of {@code =~}. It would match no series, and so always pass. */

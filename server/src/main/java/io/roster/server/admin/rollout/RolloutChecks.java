@@ -210,32 +210,20 @@ final class RolloutChecks implements AutoCloseable {
             return judge.apply(Analysis.PASSED);
         }
         if (!prometheus.isSet()) {
-            return verdict(judge, Prometheus.NOT_SET);
+            return judge.apply(Prometheus.NOT_SET);
         }
         QueryResults results = queries.computeIfAbsent(RolloutId.of(entry), first -> new QueryResults(prometheus::ask));
-        Query query = Query.of(rollout.criteria().failIf(), rollout.progress(), seen);
+        Query query = Query.of(
+                rollout.criteria().failIf(),
+                Query.scraped(rollout, context.registry().clock().rising().nowMs()),
+                seen);
         int step = rollout.progress().step();
         long nowMs = context.registry().nowMs();
-        Verdict verdict = verdict(judge, results.analysis(query, step, nowMs, observer.pauseMs()));
+        Verdict verdict = judge.apply(results.analysis(query, step, nowMs, observer.pauseMs()));
         if (verdict.outcome() == null) {
             results.onChecked(query, step, verdict.healthyMs() >= rollout.step().timeMs(), nowMs);
         }
         return verdict;
-    }
-
-    /** An error keeps a rollout from choosing its first clients. That, and not the clients, is then the reason. */
-    private static Verdict verdict(Function<Analysis, Verdict> judge, Analysis analysis) {
-        Verdict verdict = judge.apply(analysis);
-        return analysis.state() == Analysis.State.ERROR
-                        && verdict.progress().places().isEmpty()
-                ? new Verdict(
-                        verdict.progress(),
-                        verdict.outcome(),
-                        analysis.detail(),
-                        verdict.healthyMs(),
-                        verdict.mayExpose(),
-                        verdict.timers())
-                : verdict;
     }
 
     private static Progress asReleased(Progress progress) {

@@ -353,6 +353,18 @@ class JudgeTest {
     }
 
     @Test
+    void aQueryNamesAStartingClientOnlyWhenItCanHaveBeenScraped() {
+        start(CART, 10, "10%:10m,100%:10m");
+        SimulatedClient started = site.launch(CART, site.newAddress());
+
+        site.advance(50_000);
+        assertThat(Query.scraped(site.rollout(), site.nowMs).places()).isEmpty();
+        site.advance(10_000);
+        assertThat(Query.scraped(site.rollout(), site.nowMs).reaches(started.identity()))
+                .isTrue();
+    }
+
+    @Test
     void aRejectionNamesTheClientAndItsUser() {
         SimulatedClient chosen = start(kind("pay", Library.SDK, Reaction.REJECTS), 5, "");
         assertThat(end(Outcome.Kind.ROLLED_BACK))

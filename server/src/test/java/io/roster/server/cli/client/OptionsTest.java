@@ -6,6 +6,13 @@ import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.RosterServer;
 import io.roster.server.cli.CommandProcess;
 import io.roster.server.cli.CommandProcess.Result;
@@ -72,6 +79,7 @@ class OptionsTest {
     private RosterServer source;
     private ReplayingProxy proxy;
     private CommandProcess commands;
+    private ManagedChannel listener;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
@@ -93,6 +101,9 @@ class OptionsTest {
                 .set(Setting.SELF_PRESERVATION_WINDOW, HOUR_MS)
                 .start();
         source = server("source").start();
+        listener = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+                .usePlaintext()
+                .build();
         proxy = new ReplayingProxy(server.port());
         Files.writeString(folder.resolve("empty.pem"), "");
         Files.writeString(folder.resolve("unknown.token"), "unknown");
@@ -114,6 +125,7 @@ class OptionsTest {
     @AfterAll
     void stop() throws IOException {
         commands.close();
+        listener.shutdownNow();
         proxy.close();
         server.close();
         source.close();
@@ -146,6 +158,11 @@ class OptionsTest {
                 // With --follow, only the output can show the effect of --decrypt.
                 Files.writeString(folder.resolve("sealed.yaml"), "a: " + sealedValue());
                 works("config put a.yaml sealed.yaml");
+            }
+            if (form.contains("--rollout")) {
+                // Only a changed file with a listener gets a rollout.
+                Files.writeString(folder.resolve("applied/applied.yaml"), "a: 2\n");
+                listenTo("applied.yaml");
             }
             boolean isStream = name.equals("watch");
             // The server rejects --stop while it sends no clients, so that form gets the status of the one before.
@@ -324,6 +341,19 @@ class OptionsTest {
         return works("call Secrets/Seal {\"config\":\"DEFAULT_GROUP/a.yaml\",\"value\":\"password\"}")
                 .out()
                 .replaceFirst("(?s).*\"(roster-sealed[^\"]+).*", "$1");
+    }
+
+    private void listenTo(String dataId) {
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + variables.get("ROSTER_TOKEN"));
+        ConfigGrpc.newBlockingStub(listener)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .watch(WatchConfigsRequest.newBuilder()
+                        .addSelectors(ConfigSelector.newBuilder().setDataId(dataId))
+                        .build())
+                .next();
     }
 
     private String latestWrite() {
