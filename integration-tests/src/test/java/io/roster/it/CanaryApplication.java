@@ -103,16 +103,10 @@ final class CanaryApplication implements AutoCloseable {
     }
 
     void rollOut(String content, String steps) {
-        rollOut(content, steps, Duration.ZERO);
-    }
-
-    /** @param deadline zero for the default */
-    void rollOut(String content, String steps, Duration deadline) {
         configs()
                 .startRollout(StartRolloutRequest.newBuilder()
                         .setPublish(publication(content))
                         .setSteps(steps)
-                        .setDeadlineMs(deadline.toMillis())
                         .build());
     }
 

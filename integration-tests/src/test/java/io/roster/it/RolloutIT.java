@@ -11,7 +11,6 @@ import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutFailure;
 import io.roster.proto.v1.RolloutFailure.Kind;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,8 +130,7 @@ class RolloutIT {
             List<CanaryProcess> old = shop.start(2);
             List<CanaryProcess> pods = shop.prepare(2);
 
-            // An SDK client that crashes before it listens leaves no trace, so only the deadline ends the step.
-            shop.rollOut(CanaryProgram.CRASH_AT_STARTUP, "50%:30s,100%:30s", Duration.ofSeconds(40));
+            shop.rollOut(CanaryProgram.CRASH_AT_STARTUP, "50%:30s,100%:30s");
             CanaryProcess canary = awaitCanary(old, CanaryProgram.CRASH_AT_STARTUP);
             shop.awaitStatus(status -> status.getHealthyMs() > 0);
             canary.stop();
@@ -142,8 +140,7 @@ class RolloutIT {
             pods.get(1).start();
 
             Rollout ended = shop.awaitEnd(Rollout.Outcome.OUTCOME_ROLLED_BACK, STABLE);
-            assertThat(ended.getReason())
-                    .contains(shop.library() == Library.SDK ? "has read the content at its start" : LOST_CONNECTION);
+            assertThat(ended.getReason()).contains(LOST_CONNECTION);
             assertThat(pods.get(0).contents()).containsExactly(CanaryProgram.CRASH_AT_STARTUP);
             assertThat(pods.get(1).contents()).containsExactly(STABLE);
         });

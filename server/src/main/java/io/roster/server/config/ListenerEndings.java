@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,12 @@ public final class ListenerEndings {
     private final Supplier<ConfigState> state;
     private final LongSupplier risingClockMs;
     private final Map<QueueKey, Deque<Ending>> queues = new HashMap<>();
+
+    /** By session: the clients that have read the content of a rollout and do not listen yet. They may fail to start. */
+    private final Cache<String, Map<ConfigKey, ListeningClient>> readers = CacheBuilder.newBuilder()
+            .maximumSize(Rollout.MAX_PLACES)
+            .expireAfterAccess(Duration.ofMinutes(10))
+            .build();
 
     /**
      * A listener has stopped. Its session may have continued on another connection.
@@ -53,6 +63,36 @@ public final class ListenerEndings {
                                 owner, rollout.revision(), rollout.progress().reaches(client)),
                         new Ending(client, listener.session(), listener.delivery(), kind, risingClockMs.getAsLong()));
             }
+        }
+    }
+
+    /**
+     * A client that does not listen gets a version.
+     *
+     * @param session its process if it reports one, else its connection
+     */
+    public void onRead(String session, ConfigKey key, ConfigClient client, ResolvedConfig wanted) {
+        if (wanted.source() == ResolvedConfig.Source.ROLLOUT) {
+            ListenerSession begun = new ListenerSession(session, risingClockMs.getAsLong(), false);
+            readers.asMap()
+                    .computeIfAbsent(session, first -> new ConcurrentHashMap<>(1))
+                    .put(key, ListeningClient.of(client, 0, begun, wanted, wanted.md5(), false));
+        }
+    }
+
+    /** From now on, the listener records its own end. */
+    public void onListen(String session, ConfigKey key) {
+        Map<ConfigKey, ListeningClient> read = readers.getIfPresent(session);
+        if (read != null) {
+            read.remove(key);
+        }
+    }
+
+    /** Records the end of a session for the configurations that it has only read. */
+    public void onEnd(String session, ListenerSession.End kind) {
+        Map<ConfigKey, ListeningClient> read = readers.asMap().remove(session);
+        if (read != null) {
+            read.forEach((key, reader) -> add(key, kind, () -> reader));
         }
     }
 

@@ -65,9 +65,6 @@ final class ConfigListening implements ListeningClients.Waiter {
     private final String connectionId;
     private final Map<ConfigKey, Listener> listeners = new HashMap<>(0);
 
-    /** The rollouts whose content it has read without listening yet: it may fail to start. Bounded by the running ones. */
-    private final Map<ConfigKey, ListeningClient> onlyRead = new HashMap<>(0);
-
     /** Counts the memory of the listeners; null before the first one. */
     private Budget.@Nullable Reservation memory;
 
@@ -269,7 +266,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             counted.add(bytes(key));
             listener = new Listener(name, configs.returning().mark());
             listeners.put(key, listener);
-            onlyRead.remove(key);
+            configs.endings().onListen(connectionId, key);
         } else if (!listener.md5.equals(name.md5())) {
             listener.mark = configs.returning().mark();
         }
@@ -404,18 +401,8 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     /** The client is about to get a version. */
     void beforeRead(ConfigKey key, ConfigClient reader, ResolvedConfig wanted) {
-        if (wanted.source() == ResolvedConfig.Source.ROLLOUT && !listeners.containsKey(key)) {
-            onlyRead.keySet().removeIf(other -> configs.all().rollingOut(other).isEmpty());
-            long nowMs = context.shared().registry().clock().rising().nowMs();
-            onlyRead.put(
-                    key,
-                    ListeningClient.of(
-                            reader,
-                            port,
-                            new ListenerSession(connectionId, nowMs, false),
-                            wanted,
-                            wanted.md5(),
-                            false));
+        if (!listeners.containsKey(key)) {
+            configs.endings().onRead(connectionId, key, reader, wanted);
         }
     }
 
@@ -465,7 +452,7 @@ final class ConfigListening implements ListeningClients.Waiter {
     void close(ListenerSession.End kind) {
         isClosed = true;
         listeners.forEach((key, listener) -> configs.endings().add(key, kind, () -> describe(key, listener.md5)));
-        onlyRead.forEach((key, reader) -> configs.endings().add(key, kind, () -> reader));
+        configs.endings().onEnd(connectionId, kind);
         configs.clients().remove(listeners.keySet(), this);
         listeners.clear();
         if (memory != null) {

@@ -188,7 +188,11 @@ public final class ConfigCalls {
             return configs.resolveGray(key, request.getGray());
         }
         ConfigClient client = client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
-        return configs.all().resolve(key, client);
+        ResolvedConfig wanted = configs.all().resolve(key, client);
+        if (!client.process().isEmpty()) {
+            configs.endings().onRead(client.process(), key, client, wanted);
+        }
+        return wanted;
     }
 
     /** The entry of an ancestor namespace. Only its stable version may be shown: its history is not inherited. */

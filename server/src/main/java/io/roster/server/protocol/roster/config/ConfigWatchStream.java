@@ -166,6 +166,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             selected.keys().forEach(key -> configs.clients().add(key, this, ""));
             selected.keys().forEach(key -> withheld.onWatch(client, peer().address(), key));
         }
+        selected.names().forEach(key -> configs.endings().onListen(client.process(), key));
         context.streams().add(this);
         progress.start(
                 WatchStart.of(wanted, context.streams().hasSession(peer().address())), secrets.needsEverything());

@@ -11,10 +11,12 @@ import io.roster.server.client.ClientStream;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.PrincipalUsage;
+import io.roster.server.config.ListenerSession;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.RosterContext;
 import io.roster.server.security.Caller;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.ArrayDeque;
@@ -37,6 +39,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     private final RosterContext context;
     private final Caller caller;
+
+    /** The ID that the client has reported in its hello; else empty. */
+    private String process = "";
+
     private final ReplyWriter replies;
     private final AtomicBoolean isAskedToLeave = new AtomicBoolean();
     private @Nullable ConnectionBasedClient client;
@@ -124,6 +130,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
                         .within("hello");
             }
             Handshake handshake = Handshake.read(context, caller, decoded.message());
+            process = Text.shown(decoded.message().getHello().getProcess());
             toldQuorum = decoded.message().getHello().getFollowsQuorum() ? Boolean.TRUE : null;
             shakeHands(handshake);
         } else if (session == null) {
@@ -336,10 +343,18 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         if (session != null) {
             session.end(hasLeft ? CloseReason.GRACEFUL : reason);
         }
+        context.shared().operator().configs().endings().onEnd(process, ending(hasLeft));
         if (client != null && hasLeft) {
             context.shared().clients().onStreamClosed(client, this, message);
         } else if (client != null) {
             context.shared().clients().gracePeriods().onStreamLost(client, this, loop(), message);
         }
+    }
+
+    private ListenerSession.End ending(boolean hasLeft) {
+        if (isLeaving) {
+            return ListenerSession.End.BY_SERVER;
+        }
+        return hasLeft ? ListenerSession.End.ORDERLY : ListenerSession.End.BROKEN;
     }
 }
