@@ -44,7 +44,7 @@ public record AuditEvent(
 
     /** Its size in a file. */
     public int lineBytes() {
-        return AuditLines.encode(this).length;
+        return AuditLines.length(this);
     }
 
     /** The estimated memory. */

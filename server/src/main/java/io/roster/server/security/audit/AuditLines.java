@@ -5,6 +5,7 @@ package io.roster.server.security.audit;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.base.Strings;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -34,7 +35,38 @@ final class AuditLines {
 
     private static final String KIND_FIELD = "\"kind\":\"";
 
+    /** The length of a line without the values of its ID, its kind and its strings. */
+    private static final int FRAME_BYTES =
+            encode(new AuditEvent(new AuditEvent.Position(0, 0), AuditKind.values()[0], "", "", "", "", "", "")).length
+                    - 1
+                    - AuditKind.values()[0].name().length();
+
     private AuditLines() {}
+
+    /** The length of {@link #encode}. Each request counts its events on an event loop, so this encodes nothing. */
+    static int length(AuditEvent event) {
+        return FRAME_BYTES
+                + Long.toString(event.position().id()).length()
+                + event.kind().name().length()
+                + length(event.caller())
+                + length(event.from())
+                + length(event.action())
+                + length(event.on())
+                + length(event.detail())
+                + length(event.outcome());
+    }
+
+    private static int length(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char letter = text.charAt(i);
+            if (letter < ' ' || letter > '~' || letter == '"' || letter == '\\') {
+                return new String(JsonStringEncoder.getInstance().quoteAsString(text))
+                        .getBytes(StandardCharsets.UTF_8)
+                        .length;
+            }
+        }
+        return text.length();
+    }
 
     static byte[] encode(AuditEvent event) {
         StringWriter line = new StringWriter();
