@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -179,6 +180,9 @@ public final class VersionTable {
     /** The types of messages that can contain a field of the table: all others need not be searched. */
     private final Set<Descriptor> types = new HashSet<>();
 
+    /** Of each such type, the fields that are in the table or can contain one. Each command is searched for them. */
+    private final Map<Descriptor, List<FieldDescriptor>> newerFields;
+
     VersionTable(Map<String, Integer> lines) {
         this.lines = lines;
         this.newest = lines.values().stream().reduce(FIRST, Math::max);
@@ -193,6 +197,9 @@ public final class VersionTable {
                     .filter(type -> type.getFields().stream().anyMatch(this::canBeNewer))
                     .forEach(types::add);
         } while (types.size() > before);
+        newerFields = Maps.toMap(
+                types,
+                type -> type.getFields().stream().filter(this::canBeNewer).toList());
     }
 
     private boolean canBeNewer(FieldDescriptor field) {
@@ -216,12 +223,14 @@ public final class VersionTable {
     /** The lowest version that has all fields of a message. */
     public int of(MessageOrBuilder message) {
         int version = FIRST;
-        if (types.contains(message.getDescriptorForType())) {
-            for (Map.Entry<FieldDescriptor, Object> field :
-                    message.getAllFields().entrySet()) {
-                version = Math.max(version, lines.getOrDefault(field.getKey().getFullName(), FIRST));
-                for (Object value : values(field)) {
-                    version = value instanceof Message part ? Math.max(version, of(part)) : version;
+        for (FieldDescriptor field : newerFields.getOrDefault(message.getDescriptorForType(), List.of())) {
+            if (field.isRepeated() ? message.getRepeatedFieldCount(field) == 0 : !message.hasField(field)) {
+                continue;
+            }
+            version = Math.max(version, lines.getOrDefault(field.getFullName(), FIRST));
+            if (isMessage(field) && newerFields.containsKey(field.getMessageType())) {
+                for (Object part : values(Map.entry(field, message.getField(field)))) {
+                    version = Math.max(version, of((Message) part));
                 }
             }
         }
