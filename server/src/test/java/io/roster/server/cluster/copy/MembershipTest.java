@@ -416,14 +416,14 @@ class MembershipTest {
         assertThat(lostFor(0)).isEmpty();
     }
 
-    /** A relay carries no questions, so its subscribers would be unknown for ever. */
+    /** It runs and has subscribers, so a drain must not succeed without them. */
     @Test
-    void aMemberThatIsOnlyRelayedCountsAsLostToo() {
+    void aMemberThatAnotherOneReachesDoesNotCountAsLost() {
         cluster.cut(0, 2, true);
 
         cluster.pass(TestCluster.PARTITION_GRACE_MS + 10_000);
 
-        assertThat(lostFor(0)).containsExactly(name(2));
+        assertThat(lostFor(0)).isEmpty();
         assertThat(lostFor(1)).isEmpty();
     }
 
