@@ -299,12 +299,13 @@ class ObservedListenersTest extends Sites {
         assertThat(Peer.at(HOST).http(site.port(), get)).endsWith("old");
         Socket second = poll(site, "new");
         eventually(() -> assertThat(only(site).delivery()).isNotEqualTo(before.delivery()));
-        assertThat(only(site).session()).isEqualTo(before.session());
+        assertThat(only(site).session().id()).isEqualTo(before.session().id());
 
         second.close();
         awaitEndings(site, End.BROKEN);
         eventually(() -> assertThat(observe(site).listeners()).isEmpty());
-        assertThat(observe(site).endings().get(0).session()).isEqualTo(before.session());
+        assertThat(observe(site).endings().get(0).session().id())
+                .isEqualTo(before.session().id());
         Socket reconnected = poll(site, "new");
         assertThat(only(site).session().id()).isNotEqualTo(before.session().id());
         assertThat(only(site).session().isResumed()).isTrue();

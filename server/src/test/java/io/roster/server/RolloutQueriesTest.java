@@ -49,7 +49,7 @@ class RolloutQueriesTest extends Sites {
         prometheus.responds(400, "{'status': 'error', 'error': 'parse error'}");
         assertThat(run(1, START)).contains("not started", "parse error");
         assertThat(run(1, "config apply DIR/files --overwrite --rollout 100%:1s --fail-if " + QUERY))
-                .contains("not started", "parse error");
+                .contains("not started", "parse error", "Not applied: DEFAULT_GROUP/a.yaml");
         prometheus.responds(200, vector(SERIES));
         assertThat(run(1, START)).contains("errors{instance=\"a:1\"} = 0.5 even without the new content");
         assertThat(run(1, START.replace("=~", "="))).contains("=~ before $instances");

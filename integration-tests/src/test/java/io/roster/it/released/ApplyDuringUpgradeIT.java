@@ -40,9 +40,11 @@ class ApplyDuringUpgradeIT {
             Files.writeString(folder.resolve("a.yaml"), "a: 1");
 
             awaitApply(cluster, 0, "--rollout=100%:1s", "the server is too old for --rollout");
-            awaitApply(cluster, 1, "--rollout=100%:1s", "a member may be too old");
+            awaitApply(cluster, 1, "--rollout=100%:1s", "nothing was");
             awaitApply(cluster, 1, "--dry-run", "1 change to apply");
             awaitApply(cluster, 1, "--json", "EFFECT_UNCHANGED");
+            // The members' versions are known since the first write.
+            awaitApply(cluster, 1, "--rollout=100%:1s", "a member may be too old");
 
             cluster.server(0).stop();
             cluster.restart(0, today);

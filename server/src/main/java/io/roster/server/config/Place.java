@@ -32,7 +32,7 @@ public record Place(
         STOPPED,
         /** Its connection broke. */
         BROKEN,
-        /** Its server has ended the connection, or has failed. */
+        /** Its server has ended the connection or has failed, or no long poll has followed the last one. */
         UNKNOWN
     }
 
@@ -46,7 +46,7 @@ public record Place(
         SUCCESSOR,
         /** It has been healthy with the content for so long that a stop says nothing about the content. */
         SETTLED,
-        /** A starting client has taken the place. This one is judged until it is seen to be healthy or to have ended. */
+        /** It has lost the place, to a starting client or after a scale-down. This one is judged until it is seen to be healthy or to have ended. */
         DISPLACED
     }
 

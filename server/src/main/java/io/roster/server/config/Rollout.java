@@ -51,6 +51,7 @@ public record Rollout(
      * @param step the index of the present step
      * @param quota how many clients it may reach; 0 until that is fixed
      * @param stepMs how long the step has run since then, without pauses; up to a minute behind
+     * @param stops how many chosen clients have stopped in order, in all steps
      * @param places the chosen clients; empty after the end
      * @param pause who paused it and why; null unless an operator did
      */
@@ -58,12 +59,13 @@ public record Rollout(
             int step,
             int quota,
             long stepMs,
+            int stops,
             List<Place> places,
             List<Failure> failures,
             List<Exclusion> exclusions,
             @Nullable ConfigChange pause) {
 
-        public static final Progress NONE = new Progress(0, 0, 0, List.of(), List.of(), List.of(), null);
+        public static final Progress NONE = new Progress(0, 0, 0, 0, List.of(), List.of(), List.of(), null);
 
         public Progress {
             exclusions = List.copyOf(exclusions);
@@ -88,27 +90,32 @@ public record Rollout(
         }
 
         public Progress withStep(int index, int itsQuota) {
-            return new Progress(index, itsQuota, index == step ? stepMs : 0, places, failures, exclusions, pause);
+            return new Progress(
+                    index, itsQuota, index == step ? stepMs : 0, stops, places, failures, exclusions, pause);
         }
 
         public Progress withStepMs(long next) {
-            return new Progress(step, quota, next, places, failures, exclusions, pause);
+            return new Progress(step, quota, next, stops, places, failures, exclusions, pause);
+        }
+
+        public Progress withStops(int next) {
+            return new Progress(step, quota, stepMs, next, places, failures, exclusions, pause);
         }
 
         public Progress withPlaces(List<Place> next) {
-            return new Progress(step, quota, stepMs, next, failures, exclusions, pause);
+            return new Progress(step, quota, stepMs, stops, next, failures, exclusions, pause);
         }
 
         public Progress withFailures(List<Failure> next) {
-            return new Progress(step, quota, stepMs, places, next, exclusions, pause);
+            return new Progress(step, quota, stepMs, stops, places, next, exclusions, pause);
         }
 
         public Progress withExclusions(List<Exclusion> next) {
-            return new Progress(step, quota, stepMs, places, failures, next, pause);
+            return new Progress(step, quota, stepMs, stops, places, failures, next, pause);
         }
 
         public Progress withPause(@Nullable ConfigChange next) {
-            return new Progress(step, quota, stepMs, places, failures, exclusions, next);
+            return new Progress(step, quota, stepMs, stops, places, failures, exclusions, next);
         }
     }
 

@@ -154,7 +154,8 @@ final class RolloutMapper {
         StoredProgress.Builder stored = StoredProgress.newBuilder()
                 .setStep(progress.step())
                 .setQuota(progress.quota())
-                .setStepMs(progress.stepMs());
+                .setStepMs(progress.stepMs())
+                .setStops(progress.stops());
         progress.places().forEach(place -> stored.addPlaces(stored(place)));
         for (Rollout.Failure failure : progress.failures()) {
             StoredFailure.Builder each = failure.kind() == Rollout.Failure.Kind.STOPPED_EARLY
@@ -182,6 +183,7 @@ final class RolloutMapper {
                 stored.getStep(),
                 stored.getQuota(),
                 stored.getStepMs(),
+                stored.getStops(),
                 stored.getPlacesList().stream().map(RolloutMapper::place).toList(),
                 Stream.concat(stored.getFailuresList().stream(), stored.getEarlyStopsList().stream())
                         .map(RolloutMapper::failure)

@@ -161,6 +161,7 @@ public final class VersionTable {
             Map.entry("roster.storage.v1.StoredRolloutStart.deadline_ms", 4),
             Map.entry("roster.storage.v1.StoredProgress.early_stops", 4),
             Map.entry("roster.storage.v1.StoredProgress.step_ms", 4),
+            Map.entry("roster.storage.v1.StoredProgress.stops", 4),
             Map.entry("roster.storage.v1.StoredPlace.marks", 4),
             Map.entry("roster.storage.v1.StoredConfigCommand.take_place", 4),
             Map.entry("roster.storage.v1.StoredPlaceTaking.key", 4),

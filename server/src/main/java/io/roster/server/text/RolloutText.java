@@ -41,7 +41,7 @@ public enum RolloutText implements Template {
     HOW_TO_STOP("a client that ends without a goodbye counts as crashed,"
             + " so close its Roster or Nacos client, deregister it or drain it before it stops"),
     RESTART_UNTESTED("{0} of them need a restart to use all values, so these values were not tested"),
-    CANARY_NOT_BACK("has not returned after its server stopped or was partitioned"),
+    CANARY_NOT_BACK("has stopped listening without a goodbye and has not returned"),
     CANARY_NOT_LISTENING("has read the content at its start, but does not listen to it"),
     CANARY_STARTING("has started with the content, but has no healthy instance"),
     CANARY_IDLE("gets no calls, so another client will take its place"),
@@ -65,6 +65,8 @@ public enum RolloutText implements Template {
     CRITERIA_NEED_UPGRADE(
             "a member may be too old for a query or a deadline (see roster members); upgrade and start all members"),
     VALID_PLACEHOLDER("=~ before $instances, which is a regular expression"),
+    STARTUP_FAILED("no process has started well with the content: {0}"),
+    STOPPED_IN_ORDER("{0} chosen clients stopped in order"),
     DETAILS_HIDDEN("{0}; details need permission for an inheriting namespace"),
     ROLLOUT_WAITING("waiting"),
     ROLLOUT_PAUSED("paused"),

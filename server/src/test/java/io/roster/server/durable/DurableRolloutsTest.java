@@ -261,6 +261,7 @@ class DurableRolloutsTest {
                 1,
                 7,
                 60_000,
+                3,
                 List.of(place(DB, CHOSEN, Presence.BROKEN).with(Place.Mark.SETTLED)),
                 List.of(
                         new Failure(

@@ -47,7 +47,7 @@ record Canary(
         /** It listens without one of its instances, as while it stops. */
         DEREGISTERED(Rules.RESTART_MS),
         BROKEN(Rules.RETURN_MS),
-        /** It has lost its connection through its server. */
+        /** It has left without a trace, which a fault of its server may explain. */
         MISSING(Rules.RETURN_MS);
 
         private final long limitMs;

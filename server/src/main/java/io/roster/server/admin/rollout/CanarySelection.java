@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Place;
 import io.roster.server.config.Place.Mark;
@@ -81,6 +83,28 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, long nowMs) {
         return next.places().isEmpty() ? progress : next;
     }
 
+    boolean exceedsShare(Progress progress) {
+        return size(progress.places().stream().filter(Place::isHeld).toList()) > share(progress.step());
+    }
+
+    /** Takes the newest places back until the share holds again. Each application keeps one. */
+    Progress shrink(Progress progress) {
+        List<Place> places = new ArrayList<>(progress.places());
+        List<Place> held = places.stream().filter(Place::isHeld).toList();
+        Multiset<Application> left =
+                HashMultiset.create(held.stream().map(Application::of).toList());
+        int surplus = size(held) - share(progress.step());
+        for (int i = places.size() - 1; i >= 0 && surplus > 0; i--) {
+            Place place = places.get(i);
+            if (place.isHeld() && !place.has(Mark.TESTS_STARTUP) && left.count(Application.of(place)) > 1) {
+                left.remove(Application.of(place));
+                places.set(i, place.with(Mark.DISPLACED));
+                surplus -= place.size();
+            }
+        }
+        return progress.withPlaces(places);
+    }
+
     private int share(int step) {
         return Math.min(Math.max(1, fleet.size() * steps.all().get(step).percent() / 100), Rollout.MAX_PLACES);
     }
@@ -105,6 +129,8 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, long nowMs) {
             ClientGroup group = turn.free().remove();
             int chosen = turn.chosen();
             boolean sparesOne = !turn.free().isEmpty() && turn.best().isFit() == group.isFit();
+            // A drained client that gives up its place has the stable version again.
+            sparesOne |= turn.givenUp().stream().anyMatch(Place::isHeld);
             if (group.size() <= room && (sparesOne || chosen + group.size() == 1 || isLastStep)) {
                 places.put(group.client(), place(group, turn.givenUp().poll()));
                 room -= group.size();

@@ -50,8 +50,21 @@ record Departure(List<Ending> endings, boolean isRestarted) {
                         && group.listeners().stream().map(Listener::session).anyMatch(isNewProcess));
     }
 
-    /** Without the endings of connections before one that began at this time. */
-    Departure since(long sinceMs) {
+    /**
+     * The same with what an earlier check has seen. A process that reports its ID keeps it over all connections, so the
+     * endings before its last one say nothing. Long polls have no connection: there, a read during an absence is a start.
+     *
+     * @param sinceMs the time of the session when the client last listened
+     */
+    Departure since(Place place, @Nullable ClientGroup group, long sinceMs) {
+        if (place.client().process().isEmpty()) {
+            boolean hasReadAgain = place.presence() != Place.Presence.PRESENT
+                    && group != null
+                    && !group.isResumed()
+                    && group.sessions().equals(place.sessions())
+                    && group.sinceMs() > sinceMs;
+            return new Departure(endings, isRestarted || hasReadAgain);
+        }
         return new Departure(
                 endings.stream()
                         .filter(each -> each.session().sinceMs() >= sinceMs)

@@ -33,8 +33,20 @@ final class Failures {
     /** Why the rollout ends however many clients it has; null if nothing like that has happened. */
     private @Nullable Failure fatal;
 
+    /** The applications of which a process has started with the content in this step, and has become healthy. */
+    private final Set<Application> started = new HashSet<>();
+
+    /** A failure of the process that tests the startup of its application; null if there is none. */
+    private @Nullable Failure failedStart;
+
+    private int stops;
+
     /** The failures of excluded clients are forgotten. */
     Failures(Progress progress) {
+        stops = progress.stops();
+        progress.places().stream()
+                .filter(place -> place.has(Place.Mark.TESTS_STARTUP) && !place.has(Place.Mark.STARTING))
+                .forEach(place -> started.add(Application.of(place)));
         progress.failures().stream()
                 .filter(each -> !progress.excludes(each.client()))
                 .forEach(this::add);
@@ -43,8 +55,11 @@ final class Failures {
     /** Records a failure of some clients of a place. One that stays unhealthy counts once. */
     void add(Place place, int clients, Failure.Kind kind, Sentence detail) {
         if (kind != Failure.Kind.UNHEALTHY || !unhealthy.contains(place.client())) {
-            Collections.nCopies(clients, new Failure(place.client(), place.application(), kind, detail))
-                    .forEach(this::add);
+            Failure failure = new Failure(place.client(), place.application(), kind, detail);
+            Collections.nCopies(clients, failure).forEach(this::add);
+            if (isUntestedStart(place) && hasFailed(place.client())) {
+                failedStart = failure;
+            }
         }
     }
 
@@ -66,6 +81,23 @@ final class Failures {
         if (failure.kind() == Failure.Kind.UNHEALTHY) {
             unhealthy.add(failure.client());
         }
+    }
+
+    void countStops(int clients) {
+        stops += clients;
+    }
+
+    int stops() {
+        return stops;
+    }
+
+    /** Whether a client is starting, and none of its application has started well before it. */
+    boolean isUntestedStart(Place place) {
+        return place.has(Place.Mark.STARTING) && !started.contains(Application.of(place));
+    }
+
+    Optional<Failure> failedStart() {
+        return Optional.ofNullable(failedStart);
     }
 
     Optional<Failure> fatal() {

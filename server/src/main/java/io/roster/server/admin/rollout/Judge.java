@@ -46,6 +46,9 @@ final class Judge {
     /** How long the step has run beyond what is stored. */
     private long unstoredMs;
 
+    /** How long more clients have had places than the share, as after a scale-down. Others may only be reconnecting. */
+    private long surplusMs;
+
     private Judge(Rollout rollout, Observation seen, Analysis analysis, long nowMs) {
         this.rollout = rollout;
         this.seen = seen;
@@ -75,6 +78,7 @@ final class Judge {
     private void follow(Verdict.Timers timers, long elapsedMs) {
         boolean isExposing = rollout.progress().quota() > 0 && !isPaused();
         unstoredMs = timers.unstoredMs(rollout) + (isExposing ? elapsedMs : 0);
+        surplusMs = timers.surplusMs() + elapsedMs;
         rejections().findFirst().ifPresent(failures::addFatal);
         boolean isStepRunning = !isPaused() && analysis.state() != Analysis.State.ERROR;
         PlaceChecker checker = new PlaceChecker(rollout, seen, fleet, failures, elapsedMs, isStepRunning, nowMs);
@@ -100,7 +104,10 @@ final class Judge {
     }
 
     private Verdict decide() {
-        Optional<Sentence> harm = failures.fatal().map(texts::failure).or(this::tooManyFailures);
+        Optional<Sentence> harm = failures.fatal()
+                .map(texts::failure)
+                .or(this::tooManyFailures)
+                .or(() -> failures.failedStart().map(each -> RolloutText.STARTUP_FAILED.of(texts.failure(each))));
         if (harm.isPresent()) {
             return rollBack(
                     harm.get(), RolloutText.ROLLED_BACK.of(rollout.step().percent()));
@@ -113,7 +120,11 @@ final class Judge {
         List<Canary> awaited = awaited();
         Progress progress = progress();
         CanarySelection selection = new CanarySelection(rollout.steps(), rollout.revision(), fleet, nowMs);
+        surplusMs = mayExpose() && selection.exceedsShare(progress) ? surplusMs : 0;
         Progress next = mayExpose() ? selection.refill(progress, givenUp()) : progress;
+        if (surplusMs >= Rules.RETURN_MS) {
+            next = selection.shrink(next);
+        }
         boolean hasPassed = mayExpose()
                 && analysis.state() == Analysis.State.PASSED
                 && awaited.isEmpty()
@@ -184,6 +195,9 @@ final class Judge {
     }
 
     private boolean isNew(Canary canary) {
+        if (failures.isUntestedStart(canary.place())) {
+            return false;
+        }
         return switch (canary.condition()) {
             case HEALTHY, FREE -> true;
             case STARTING -> fleet.emptied(canary.place()).isEmpty();
@@ -217,7 +231,9 @@ final class Judge {
             return RolloutText.PARTIAL_VIEW.of(String.join(", ", seen.unsettled()));
         }
         if (next.places().isEmpty() && analysis.state() != Analysis.State.ERROR) {
-            return isPaused() ? Sentence.EMPTY : RolloutTexts.noneFits(fleet.size(), rollout.step());
+            return isPaused() && fleet.size() > 0
+                    ? Sentence.EMPTY
+                    : RolloutTexts.noneFits(fleet.size(), rollout.step());
         }
         boolean isAnalysisAwaited = analysis.state() == Analysis.State.ERROR || awaited.isEmpty();
         return RolloutTexts.clauses(isAnalysisAwaited ? analysis.detail() : Sentence.EMPTY, texts.waiting(awaited));
@@ -227,11 +243,19 @@ final class Judge {
         Progress stored = rollout.progress();
         return stored.withPlaces(canaries.stream().map(Canary::place).toList())
                 .withFailures(failures.stored())
+                .withStops(failures.stops())
                 .withStepMs(stored.stepMs() + (unstoredMs >= STORE_CLOCK_MS ? unstoredMs : 0));
     }
 
     private Verdict rollBack(Sentence cause, Sentence message) {
-        return verdict(progress(), texts.rolledBack(cause, failures.stored(), message, nowMs), Sentence.EMPTY, 0);
+        // The last client of a service may have stopped in order, and then needs no advice on that.
+        boolean isOrderly =
+                canaries.stream().anyMatch(each -> each.condition() == Condition.EMPTIED && each.isOverdue());
+        return verdict(
+                progress(),
+                texts.rolledBack(cause, isOrderly ? List.of() : failures.stored(), message, nowMs),
+                Sentence.EMPTY,
+                0);
     }
 
     private Verdict verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs) {
@@ -241,6 +265,6 @@ final class Judge {
                 reason,
                 Math.min(healthyMs, stepMs),
                 outcome == null && mayExpose(),
-                Verdict.Timers.of(rollout, canaries, unstoredMs));
+                Verdict.Timers.of(rollout, canaries, unstoredMs, surplusMs));
     }
 }

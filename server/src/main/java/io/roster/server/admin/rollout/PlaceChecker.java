@@ -67,14 +67,15 @@ record PlaceChecker(
             return Canary.present(place.with(Presence.PRESENT), group, fleet, rollout.revision());
         }
         ClientGroup last = before == null ? null : before.seen();
-        Departure departure =
-                Departure.of(place, group, fleet.endingsOf(place.client())).since(last == null ? 0 : last.sinceMs());
+        Departure departure = Departure.of(place, group, fleet.endingsOf(place.client()))
+                .since(place, group, last == null ? 0 : last.sinceMs());
         if (group != null && missing == 0 && !departure.isRestarted()) {
             return Canary.present(withClient(place, group), group, fleet, rollout.revision());
         }
         int gone = Math.max(1, missing);
         boolean isBroken = departure.ended(End.BROKEN, 1);
         if (departure.ended(End.ORDERLY, gone) || (isBroken && last != null && last.isDrained())) {
+            failures.countStops(gone);
             boolean isSettled =
                     place.has(Mark.SETTLED) || (before != null && before.heldMs() >= Rules.settlingMs(place, rollout));
             if (!isSettled && departure.had(rollout.revision())) {

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Gives sessions to long polls. Each poll of a client may reach another member, so no single member can do this. A
- * session lasts from one broken poll of a client to the next. Used for one observation, by one thread.
+ * session lasts from one broken poll of a client to the next; its time is that of its last read. Used for one observation, by one thread.
  */
 final class PollSessions {
 
@@ -39,6 +39,8 @@ final class PollSessions {
         Long brokenMs = index == 0 ? lastBrokenMs.get(client) : null;
         long sinceMs = brokenMs == null ? 0 : brokenMs + 1;
         return new ListenerSession(
-                "poll-" + client.id() + '-' + index + '-' + sinceMs, sinceMs, brokenMs == null || reported.isResumed());
+                "poll-" + client.id() + '-' + index + '-' + sinceMs,
+                Math.max(sinceMs, reported.sinceMs()),
+                reported.isResumed());
     }
 }

@@ -228,6 +228,7 @@ final class RolloutChecks implements AutoCloseable {
 
     private static Progress asReleased(Progress progress) {
         return progress.withStepMs(0)
+                .withStops(0)
                 .withFailures(progress.failures().stream()
                         .filter(each -> each.kind() != Rollout.Failure.Kind.STOPPED_EARLY)
                         .toList());

@@ -90,7 +90,7 @@ record RolloutTexts(Rollout rollout) {
                 healthy += group.size();
                 applied += group.count(Delivery.State.APPLIED);
                 needsRestart += group.count(Delivery.State.NEEDS_RESTART);
-            } else {
+            } else if (!canary.place().isFree()) {
                 incomplete += canary.place().size();
             }
         }
@@ -98,6 +98,7 @@ record RolloutTexts(Rollout rollout) {
                 RolloutText.STAYED_HEALTHY.of(
                         healthy, fleet.size(), Durations.canonical(stepMs), applied, healthy - applied),
                 needsRestart == 0 ? Sentence.EMPTY : RolloutText.RESTART_UNTESTED.of(needsRestart),
+                failures.stops() == 0 ? Sentence.EMPTY : RolloutText.STOPPED_IN_ORDER.of(failures.stops()),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),
                 silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(String.join(", ", silent)),
                 tolerated(failures.stored()),

@@ -34,16 +34,18 @@ record Verdict(
      *
      * @param storedMs the stored time of the step
      * @param unstoredMs how long the step has run since that was stored
+     * @param surplusMs how long the places have exceeded the share
      */
-    record Timers(long revision, int step, Map<Canary.Id, Canary> canaries, long storedMs, long unstoredMs) {
+    record Timers(
+            long revision, int step, Map<Canary.Id, Canary> canaries, long storedMs, long unstoredMs, long surplusMs) {
 
-        static final Timers NONE = new Timers(0, 0, Map.of(), 0, 0);
+        static final Timers NONE = new Timers(0, 0, Map.of(), 0, 0, 0);
 
-        static Timers of(Rollout rollout, List<Canary> all, long unstoredMs) {
+        static Timers of(Rollout rollout, List<Canary> all, long unstoredMs, long surplusMs) {
             Map<Canary.Id, Canary> canaries = new HashMap<>();
             all.forEach(each -> canaries.put(Canary.Id.of(each.place()), each));
             Progress progress = rollout.progress();
-            return new Timers(rollout.revision(), progress.step(), canaries, progress.stepMs(), unstoredMs);
+            return new Timers(rollout.revision(), progress.step(), canaries, progress.stepMs(), unstoredMs, surplusMs);
         }
 
         /** The previous check of a place, or null. */

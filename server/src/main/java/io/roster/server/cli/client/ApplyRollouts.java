@@ -4,6 +4,7 @@ package io.roster.server.cli.client;
 
 import static io.roster.server.cli.client.ConfigApplyCommand.name;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Conflict;
@@ -32,6 +33,10 @@ import java.util.stream.Collectors;
  * once, by one thread.
  */
 final class ApplyRollouts {
+
+    /** After these, the rollout is known not to have started. */
+    private static final Set<Status.Code> REJECTIONS =
+            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
     private final ServerCommand command;
     private final RolloutOptions options;
@@ -179,9 +184,17 @@ final class ApplyRollouts {
                 .setStrict(true)
                 .setForce(request.getForce());
         // The plan has shown the warnings of the check. These could quote the content in spite of --no-diff.
-        Rollout started = server.configs().startRollout(options.request(publish, steps)).toBuilder()
-                .clearCheck()
-                .build();
+        Rollout started;
+        try {
+            started = server.configs().startRollout(options.request(publish, steps)).toBuilder()
+                    .clearCheck()
+                    .build();
+        } catch (StatusRuntimeException failure) {
+            if (REJECTIONS.contains(failure.getStatus().getCode())) {
+                unconfirmed.clear();
+            }
+            throw failure;
+        }
         claim(server, file);
         return started;
     }

@@ -236,7 +236,8 @@ class JudgeTest {
         site.advance(50_000);
         assertThat(site.reached()).containsExactly(successor);
         assertThat(end(Outcome.Kind.PROMOTED))
-                .isEqualTo("finished: 20 of 20 clients stayed healthy for 1m (18 applied, 2 delivered)");
+                .isEqualTo(
+                        "finished: 20 of 20 clients stayed healthy for 1m (18 applied, 2 delivered); 1 chosen clients stopped in order");
     }
 
     @Test
@@ -362,6 +363,39 @@ class JudgeTest {
         site.advance(10_000);
         assertThat(Query.scraped(site.rollout(), site.nowMs).reaches(started.identity()))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CRASHES_AT_START", "HANGS_AT_START"})
+    void aFailedTestOfTheStartupRollsALargeApplicationBack(Reaction reaction) {
+        Kind pay = kind("pay", Library.SDK, reaction);
+        start(pay, 40, "50%:20s,100%:20s");
+        site.advance(10_000);
+
+        SimulatedClient started = site.launch(pay, site.newAddress());
+
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 50 %", started.address);
+    }
+
+    @Test
+    void drainingAllCanariesGivesTheirPlacesToTheOthers() {
+        start(CART, 4, "50%:10s,100%:5s");
+        site.advance(5_000);
+        site.reached().forEach(client -> client.isDrained = true);
+        end(Outcome.Kind.PROMOTED);
+    }
+
+    @Test
+    void aScaleDownOfUnchosenClientsTakesPlacesBack() {
+        start(CART, 8, "50%:5m,100%:5s");
+
+        List.copyOf(site.clients).stream()
+                .filter(client -> !client.hasNewContent)
+                .forEach(client -> site.stop(client, End.ORDERLY));
+        site.advance(40_000);
+
+        assertThat(site.reached()).hasSize(2);
+        end(Outcome.Kind.PROMOTED);
     }
 
     @Test

@@ -63,7 +63,7 @@ final class SimulatedSite {
     /** How many of a hundred processes show their reaction. */
     int affectedPercent = 100;
 
-    /** Whether a process with the new content has ended without a connection, which counts as a crash. */
+    /** Whether a chosen process has ended without a connection, which counts as a crash. */
     boolean hasLostGoodbye;
 
     long startupMs;
@@ -123,7 +123,11 @@ final class SimulatedSite {
 
     /** Ends a process; false if it has ended before. */
     boolean stop(SimulatedClient client, End how) {
-        hasLostGoodbye |= client.hasNewContent && client.session == null && clients.contains(client);
+        Rollout rollout = entry().runningRollout();
+        hasLostGoodbye |= rollout != null
+                && rollout.progress().reaches(client.identity())
+                && client.session == null
+                && clients.contains(client);
         disconnect(client, how, 0);
         return clients.remove(client);
     }

@@ -38,6 +38,9 @@ final class ConfigPolls {
     /** How long a client is shown that has learned of a change and has not polled again. */
     private static final long ABSENT_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The same during a rollout. A client that crashes as it reloads closes no poll, so only its absence shows that. */
+    private static final long RELOAD_NS = TimeUnit.SECONDS.toNanos(5);
+
     /** The same after a poll without a change; clients send the next one at once. */
     private static final long NEXT_POLL_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -48,10 +51,10 @@ final class ConfigPolls {
     private final ConcurrentMap<Sender, Poll> absent = new ConcurrentHashMap<>();
 
     /**
-     * The clients that have read the version of a rollout since their last broken poll. A new process reads before it
+     * When clients have read the version of a rollout, since their last broken poll. A new process reads before it
      * polls; one that reconnects does not.
      */
-    private final Cache<ListenerIdentity, Boolean> readers = CacheBuilder.newBuilder()
+    private final Cache<ListenerIdentity, Long> readers = CacheBuilder.newBuilder()
             .maximumSize(Rollout.MAX_PLACES)
             .expireAfterWrite(Duration.ofMinutes(10))
             .build();
@@ -68,7 +71,7 @@ final class ConfigPolls {
 
     /** A client has read the version of a rollout. */
     void onRead(ListenerIdentity client) {
-        readers.put(client, true);
+        readers.put(client, shared.registry().clock().rising().nowMs());
     }
 
     /** A withheld secret counts as unchanged: after the failed read, the client would poll again at once. */
@@ -144,7 +147,7 @@ final class ConfigPolls {
 
         private void answer(ConfigKey key) {
             Exchange.Held heldBack = held;
-            if (heldBack != null && end(ABSENT_NS)) {
+            if (heldBack != null && end(configs.all().rollingOut(key).isEmpty() ? ABSENT_NS : RELOAD_NS)) {
                 addAbsent(this);
                 // Ended polls do not need their requests.
                 held = null;
@@ -223,10 +226,11 @@ final class ConfigPolls {
         }
 
         private ListeningClient description(ConfigKey key, String md5) {
-            boolean isResumed = readers.getIfPresent(client.identity(key.namespace())) == null;
+            Long readMs = readers.getIfPresent(client.identity(key.namespace()));
+            ListenerSession session = new ListenerSession("", readMs == null ? 0 : readMs, readMs == null);
             ResolvedConfig wanted = configs.all().resolve(key, client);
             String stored = configs.delivery().storedMd5(caller, wanted, md5);
-            return ListeningClient.of(client, 0, new ListenerSession("", 0, isResumed), wanted, stored, isAbsent());
+            return ListeningClient.of(client, 0, session, wanted, stored, isAbsent());
         }
     }
 
