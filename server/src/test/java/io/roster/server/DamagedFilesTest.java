@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * data, or name the file and a remedy that brings the data back.
  */
 @Tag("cluster")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedFilesTest extends Sites {
 

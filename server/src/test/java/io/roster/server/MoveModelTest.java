@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sets the first seed, as a number or {@code random}, and {@code -Droster.model.seeds=20} sets how many run.
  */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveModelTest extends Sites {
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

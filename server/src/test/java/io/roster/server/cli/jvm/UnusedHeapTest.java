@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("limits")
-@Tag("gate")
 class UnusedHeapTest {
 
     /** What G1 still has to do when the burst is over. */
