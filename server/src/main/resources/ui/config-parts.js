@@ -5,7 +5,6 @@
 import { html, useEffect, useRef } from './preact.js';
 import { access, Failure, NamespaceField } from './parts.js';
 import { namespace } from './route.js';
-import { t } from './text.js';
 
 /**
  * @typedef {{namespace: string, group: string, dataId: string}} ConfigKey
