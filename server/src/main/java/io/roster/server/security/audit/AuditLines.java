@@ -37,9 +37,9 @@ final class AuditLines {
 
     /** The length of a line without the values of its ID, its kind and its strings. */
     private static final int FRAME_BYTES =
-            encode(new AuditEvent(new AuditEvent.Position(0, 0), AuditKind.values()[0], "", "", "", "", "", "")).length
+            encode(new AuditEvent(new AuditEvent.Position(0, 0), AuditKind.CHANGE, "", "", "", "", "", "")).length
                     - 1
-                    - AuditKind.values()[0].name().length();
+                    - AuditKind.CHANGE.name().length();
 
     private AuditLines() {}
 
