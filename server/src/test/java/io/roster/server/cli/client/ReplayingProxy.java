@@ -94,10 +94,16 @@ final class ReplayingProxy implements AutoCloseable {
         // A command waits only briefly for its probe of the port, and then tries gRPC.
         String response = LIVE;
         if (!path.equals("/health/live")) {
-            // A command with --wait reads this although its recording has not. It changes nothing.
-            response = isRecording || path.endsWith("/GetDelivery") ? forward(path, request) : replay(path);
+            // With --wait or --fail-if, a command reads these although its recording has not. They change nothing.
+            boolean isProbe =
+                    path.endsWith("/GetDelivery") || (path.endsWith("/ListRollouts") && !responses.containsKey(path));
+            response = isRecording || isProbe ? forward(path, request) : replay(path);
         }
         requests.add(request);
+        if (!isRecording) {
+            // With --linearizable, a command needs this confirmation, for which its recording has not asked.
+            response = response.replaceFirst("\r\n", "\r\nRoster-Stale: false\r\n");
+        }
         client.getOutputStream()
                 .write(response.replaceFirst("\r\n", "\r\nConnection: close\r\n")
                         .getBytes(ISO_8859_1));
