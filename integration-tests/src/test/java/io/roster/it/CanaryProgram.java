@@ -60,7 +60,7 @@ abstract class CanaryProgram {
 
     abstract void closeClient() throws Exception;
 
-    /** Runs the program until a command or a content ends it, or its input ends. */
+    /** Runs the program until a command or bad content ends it, or its input ends. */
     static void run(Callable<CanaryProgram> constructor) {
         try {
             CanaryProgram program = constructor.call();

@@ -250,7 +250,7 @@ class RolloutIT {
         shop.pause();
     }
 
-    /** The only one of these processes that gets a content. */
+    /** The only one of these processes that gets this content. */
     private static CanaryProcess awaitCanary(List<CanaryProcess> running, String content) {
         return await().atMost(Timeouts.EVENT)
                 .until(

@@ -85,7 +85,7 @@ final class ConfigWatcher implements AutoCloseable {
         } while (hasChanged);
     }
 
-    /** Returns whether a content in use has changed. */
+    /** Returns whether an imported configuration has changed. */
     private boolean update(ConfigImports imports, ImportedConfig imported, RestartNeeds needs) {
         ImportedConfig.Delivery delivered = imported.take();
         if (delivered == null) {

@@ -71,7 +71,7 @@ final class RestartNeeds {
                 correctForRefresh(refresher, needs, keys);
             } catch (RuntimeException | LinkageError failure) {
                 log.warn(
-                        "cannot tell which changes need a restart, so all may: {}",
+                        "cannot tell which changes need a restart, so any of them may need one: {}",
                         ConfigImports.withoutMessage(failure));
             }
         }

@@ -37,7 +37,7 @@ final class ConfigMailbox extends Mailbox<Configuration> {
         return listener;
     }
 
-    /** What the listener has said about a content; null if nothing yet. */
+    /** The report of the listener about a version; null until it reports. */
     @Nullable
     Outcome outcome(Optional<Config> config) {
         Delivery delivery = last;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What listeners have said about a content, cut to the size of a report.
+ * What listeners have reported about a version, truncated to the limits of a report.
  *
  * @param error why one has rejected it; else empty
  * @param restartProperties the names of the properties that they use only after a restart
