@@ -8,14 +8,14 @@ import java.nio.file.Path;
 
 /** The room that the durable log needs. After a failed write the log must be opened again, so it is better not to try. */
 final class DiskSpace {
-    /** For the preallocated part of a new segment, and for the short commands that are on their way. */
+    /** For the preallocated part of a new segment, and for the short entries that are on their way. */
     private static final long SPARE_BYTES = 2L << 20;
 
     private DiskSpace() {}
 
-    /** Checks that a command fits. Twice: the content of a configuration is also written to a file of its own. */
-    static void check(Path directory, int commandBytes) throws IOException {
-        long needed = SPARE_BYTES + 2L * commandBytes;
+    /** Checks that an entry fits. Twice: the content of a configuration is also written to a file of its own. */
+    static void check(Path directory, int entryBytes) throws IOException {
+        long needed = SPARE_BYTES + 2L * entryBytes;
         // Path has no such method, and FileStore reads the list of all mounted file systems each time.
         long free = directory.toFile().getUsableSpace();
         if (free < needed) {

@@ -128,7 +128,7 @@ public final class RatisLog implements CommandLog {
         this.threads =
                 peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
-        this.writes = new Writes(server, group, peers, copies, applier);
+        this.writes = new Writes(directory, server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
         machine.requestSnapshotsWith(this::requestSnapshot);
     }
@@ -351,11 +351,6 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public CompletableFuture<Void> append(byte[] command) {
-        try {
-            DiskSpace.check(directory, command.length);
-        } catch (IOException full) {
-            return CompletableFuture.failedFuture(full);
-        }
         takeSnapshotIfLong();
         return writes.add(command);
     }

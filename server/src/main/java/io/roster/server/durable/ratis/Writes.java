@@ -14,6 +14,7 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.SentenceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,6 +48,7 @@ final class Writes {
 
     private static final long RETRY_MS = 50;
 
+    private final Path directory;
     private final RaftServer server;
 
     /** The log itself: the server would hand each request to another thread and wait for that. */
@@ -118,8 +120,15 @@ final class Writes {
     /**
      * @param applier checks what other servers want to write
      */
-    Writes(RaftServer server, LogGroup group, LogPeers peers, OtherCopies copies, CommandLog.Applier applier)
+    Writes(
+            Path directory,
+            RaftServer server,
+            LogGroup group,
+            LogPeers peers,
+            OtherCopies copies,
+            CommandLog.Applier applier)
             throws IOException {
+        this.directory = directory;
         this.server = server;
         this.client = ClientId.valueOf(
                 new UUID(origin(server.getId()), UUID.randomUUID().getLeastSignificantBits()));
@@ -204,10 +213,14 @@ final class Writes {
     private void start(Batch next, String leader) {
         CompletableFuture<LogWriteResult> result;
         try {
+            DiskSpace.check(directory, next.entry.length);
             result = leader.equals(peers.self())
                     ? writeHere(client, next.number, next.entry)
                     : peers.call(leader, forwarded(next), CALL_TIMEOUT_MS + LogSettings.transferMs(next.entry.length))
                             .thenApply(answer -> answer.getWrite());
+        } catch (IOException full) {
+            result = CompletableFuture.completedFuture(
+                    result(Outcome.OUTCOME_FAILED, String.valueOf(full.getMessage())));
         } catch (RuntimeException | Error unexpected) {
             result = CompletableFuture.failedFuture(unexpected);
         }
@@ -290,14 +303,16 @@ final class Writes {
 
     private void finish(Batch batch, LogWriteResult result) {
         boolean isWritten = result.getOutcome() == Outcome.OUTCOME_WRITTEN;
+        boolean isUncertain;
         synchronized (this) {
             if (underWay == null) {
                 return;
             }
             underWay = null;
+            batch.isUncertain |= result.getUncertain();
+            isUncertain = batch.isUncertain;
             if (result.getOutcome() == Outcome.OUTCOME_NOT_LEADER) {
                 reason = Sentence.of(result.getReason());
-                batch.isUncertain |= result.getUncertain();
                 refused = batch;
                 retryLater();
                 return;
@@ -310,7 +325,7 @@ final class Writes {
         } else {
             refuse(
                     batch.writes,
-                    result.getUncertain()
+                    isUncertain
                             ? new CommandLog.UnknownOutcomeException(result.getReason())
                             : new IOException(result.getReason()));
         }
