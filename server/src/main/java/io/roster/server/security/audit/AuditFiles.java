@@ -103,8 +103,9 @@ final class AuditFiles {
                 // A crash or a full disk has torn the last line.
                 out.write('\n');
             }
+            AuditLines.Encoder lines = new AuditLines.Encoder();
             while (size < FILE_BYTES && events.hasNext()) {
-                byte[] line = AuditLines.encode(events.next());
+                byte[] line = lines.encode(events.next());
                 out.write(line);
                 size += line.length;
             }

@@ -3,13 +3,10 @@
 package io.roster.server.security.audit;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.base.Strings;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -36,14 +33,29 @@ final class AuditLines {
     private static final String KIND_FIELD = "\"kind\":\"";
 
     /** The length of a line without the values of its ID, its kind and its strings. */
-    private static final int FRAME_BYTES =
-            encode(new AuditEvent(new AuditEvent.Position(0, 0), AuditKind.CHANGE, "", "", "", "", "", "")).length
-                    - 1
-                    - AuditKind.CHANGE.name().length();
+    private static final int FRAME_BYTES = new Encoder()
+                    .encode(new AuditEvent(new AuditEvent.Position(0, 0), AuditKind.CHANGE, "", "", "", "", "", ""))
+                    .length
+            - 1
+            - AuditKind.CHANGE.name().length();
+
+    /** Encodes events one after the other. Under load, many have the same millisecond. Used by one thread. */
+    static final class Encoder {
+        private long atMs;
+        private String time = "";
+
+        byte[] encode(AuditEvent event) {
+            if (time.isEmpty() || event.atMs() != atMs) {
+                atMs = event.atMs();
+                time = TIME.format(Instant.ofEpochMilli(atMs));
+            }
+            return line(event, time);
+        }
+    }
 
     private AuditLines() {}
 
-    /** The length of {@link #encode}. Each request counts its events on an event loop, so this encodes nothing. */
+    /** The length of {@link Encoder#encode}. Each request counts its events on an event loop, so this encodes nothing. */
     static int length(AuditEvent event) {
         return FRAME_BYTES
                 + Long.toString(event.position().id()).length()
@@ -57,35 +69,36 @@ final class AuditLines {
     }
 
     private static int length(String text) {
+        return isPlain(text) ? text.length() : escaped(text).getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static boolean isPlain(String text) {
         for (int i = 0; i < text.length(); i++) {
             char letter = text.charAt(i);
             if (letter < ' ' || letter > '~' || letter == '"' || letter == '\\') {
-                return new String(JsonStringEncoder.getInstance().quoteAsString(text))
-                        .getBytes(StandardCharsets.UTF_8)
-                        .length;
+                return false;
             }
         }
-        return text.length();
+        return true;
     }
 
-    static byte[] encode(AuditEvent event) {
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(line)) {
-            json.writeStartObject();
-            json.writeStringField("time", TIME.format(Instant.ofEpochMilli(event.atMs())));
-            json.writeStringField("id", Long.toString(event.position().id()));
-            json.writeStringField("kind", event.kind().name().toLowerCase(Locale.ROOT));
-            json.writeStringField("caller", event.caller());
-            json.writeStringField("address", event.from());
-            json.writeStringField("action", event.action());
-            json.writeStringField("target", event.on());
-            json.writeStringField("detail", event.detail());
-            json.writeStringField("outcome", event.outcome());
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return line.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+    private static String escaped(String text) {
+        return isPlain(text) ? text : new String(JsonStringEncoder.getInstance().quoteAsString(text));
+    }
+
+    /** Each durable write has a line, and a generator of JSON would take 5 % of the write's time. */
+    private static byte[] line(AuditEvent event, String time) {
+        String line = "{" + TIME_FIELD + time
+                + "\",\"id\":\"" + event.position().id()
+                + "\"," + KIND_FIELD + event.kind().name().toLowerCase(Locale.ROOT)
+                + "\",\"caller\":\"" + escaped(event.caller())
+                + "\",\"address\":\"" + escaped(event.from())
+                + "\",\"action\":\"" + escaped(event.action())
+                + "\",\"target\":\"" + escaped(event.on())
+                + "\",\"detail\":\"" + escaped(event.detail())
+                + "\",\"outcome\":\"" + escaped(event.outcome())
+                + "\"}\n";
+        return line.getBytes(StandardCharsets.UTF_8);
     }
 
     /** The time of a line, or null if it has none. A search calls this for each line, so it avoids the slow parsers. */

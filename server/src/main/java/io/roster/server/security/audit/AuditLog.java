@@ -132,6 +132,11 @@ public final class AuditLog {
     }
 
     private AuditRequest request(Caller caller) {
+        // Guava's computeIfAbsent takes a lock even if the entry is there.
+        AuditRequest known = requests.getIfPresent(caller);
+        if (known != null) {
+            return known;
+        }
         return requests.asMap()
                 .computeIfAbsent(
                         caller,
