@@ -15,7 +15,6 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
-import io.roster.server.outcome.Outcome;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +40,12 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
 
     /** Makes changes of services visible. Completes with the highest of their revisions and {@code least}. */
     CompletableFuture<Long> update(Map<ServiceName, ServiceChange> changes, long least) {
-        List<CompletableFuture<Outcome<@Nullable Void>>> updates = changes.entrySet().stream()
-                .map(each -> Futures.<@Nullable Void>applied(ack -> update(each.getKey(), each.getValue(), ack)))
-                .toList();
-        return Futures.all(updates)
-                .thenApply(all -> all.stream().mapToLong(Outcome::revision).reduce(least, Math::max));
+        CompletableFuture<Long> highest = CompletableFuture.completedFuture(least);
+        for (Map.Entry<ServiceName, ServiceChange> each : changes.entrySet()) {
+            highest = Futures.<@Nullable Void>applied(ack -> update(each.getKey(), each.getValue(), ack))
+                    .thenCombine(highest, (outcome, revision) -> Math.max(outcome.revision(), revision));
+        }
+        return highest;
     }
 
     /** Makes a change of the held drains visible. */

@@ -55,6 +55,19 @@ public final class Instance {
         this.digest = Digest.of(this);
     }
 
+    /** A persistent copy. The digest does not include that. */
+    private Instance(Instance ephemeral) {
+        this.key = ephemeral.key;
+        this.weight = ephemeral.weight;
+        this.enabled = ephemeral.enabled;
+        this.healthy = ephemeral.healthy;
+        this.persistent = true;
+        this.startingPercent = ephemeral.startingPercent;
+        this.sentIp = ephemeral.sentIp;
+        this.metadata = ephemeral.metadata;
+        this.digest = ephemeral.digest;
+    }
+
     /** A healthy, enabled instance of weight 1 in the default cluster, without metadata. */
     public static Instance of(String ip, int port) {
         return new Instance(new InstanceKey(ip, port, InstanceKey.DEFAULT_CLUSTER), 1, true, true, Map.of());
@@ -160,7 +173,7 @@ public final class Instance {
 
     /** The same instance as a persistent one. */
     public Instance asPersistent() {
-        return persistent ? this : new Instance(key, weight, enabled, healthy, true, startingPercent, sentIp, metadata);
+        return persistent ? this : new Instance(this);
     }
 
     @Override
