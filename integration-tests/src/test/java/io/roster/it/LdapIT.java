@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.LoginService.Login;
 import io.roster.server.security.authentication.TokenKey;
 import io.roster.server.security.files.FileWatcher;
@@ -238,7 +239,8 @@ class LdapIT {
     private void restart(Consumer<ObjectNode> edit) throws IOException {
         access.close();
         TokenKey key = new TokenKey(null, directory.resolve("data"));
-        access = AccessControl.of(slapd.usersFile(directory, edit), key, 3_600_000, files, new Workers(), nowMs::get);
+        access = AccessControl.of(
+                slapd.usersFile(directory, edit), AccountStore.NONE, key, 3_600_000, files, new Workers(), nowMs::get);
     }
 
     private CompletableFuture<Login> login(String user, String password) {

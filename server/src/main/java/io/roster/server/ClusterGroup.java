@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
+import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cluster.Cluster;
 import io.roster.server.cluster.ask.ClusterKey;
@@ -107,16 +108,21 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         this.base = base;
         this.config = base.config();
         RegistryNode node = base.node();
+        DurableStore durable = base.durable();
         MemberList members = MemberWatcher.first(source);
         TlsFiles tlsFiles = config.cluster().tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
 
         this.own = config.cluster().of(members.self());
         this.hasMembersFile = source.isFile();
-        KnownMembers known = new KnownMembers(members, source.isDelayed());
+        KnownMembers known = new KnownMembers(
+                members,
+                source.isDelayed(),
+                () -> durable == null ? StoredMembers.getDefaultInstance() : durable.members(),
+                () -> durable != null && durable.hasLog());
         this.port = new ClusterPort(members.self(), base.loops(), tls, tls == null ? proofs(base, known) : null);
         this.calls = new MemberCalls(port::connect);
-        this.logMembers = new LogMembers(known, calls);
+        this.logMembers = new LogMembers(known, calls, durable);
         this.membership = new Membership(
                 members,
                 own,
@@ -127,17 +133,18 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 tls == null ? AccessControl.off() : base.access(),
                 base.access()::usersDigest,
                 base.streams()::count,
+                () -> durable != null && durable.isOpen(),
                 base.access()::auditJoin);
         this.saved = new SavedCopies(
                 config.tokenKey().directory(), () -> membership.view().copies(), base.workers());
 
         EventLoop loop = base.loops().all().get(0);
-        LogProgress progress = new LogProgress(loop);
-        this.sharedLog = new SharedLog(membership, logMembers, progress, loop);
+        LogProgress progress = new LogProgress(loop, base::logView);
+        this.sharedLog = new SharedLog(membership, logMembers, progress, durable, loop);
         this.configClients = new ConfigClients(membership, calls, progress, node.configClients());
         var questions = new OperatorQuestions(calls, membership, configClients);
         var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
-        this.agreement = new MemberAgreement(known, membership, calls, loop, base.workers());
+        this.agreement = new MemberAgreement(known, membership, calls, durable, loop, base.workers());
         this.watcher = new MemberWatcher(source, members, agreement::onList, base.workers());
         var changes = new MemberChanges(source, agreement, membership, sharedLog, calls, watcher);
         this.service = new FeedService(
@@ -195,12 +202,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
-    public void share(DurableStore durable) {
-        durable.share();
-        agreement.use(durable);
-    }
-
-    @Override
     public Optional<List<Record>> findFormerClients() throws IOException {
         return new FormerClients(logMembers.self(), own.nodeName(), calls.all().values()).find(saved.ageMs());
     }
@@ -216,18 +217,16 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
-    public void connect(@Nullable DurableStore durable, boolean savesState) throws IOException {
+    public void connect(boolean savesState) throws IOException {
         InetSocketAddress address =
                 new InetSocketAddress(config.cluster().bind(), config.cluster().port());
-        if (durable != null) {
-            sharedLog.start(durable);
-        }
+        sharedLog.start();
         try {
             // Members of release 0.4 need a higher one than that of the last run.
             long startMs = Math.max(
                     System.currentTimeMillis(),
                     base.node().registry().clock().rising().nowMs());
-            port.open(address, service, durable == null ? null : logMembers, startMs);
+            port.open(address, service, base.durable() == null ? null : logMembers, startMs);
         } catch (IOException failure) {
             throw new BindFailedException(address, Setting.CLUSTER_PORT, failure);
         }

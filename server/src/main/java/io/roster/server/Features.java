@@ -88,24 +88,25 @@ final class Features {
                 keys == null ? SecretKeys.NONE : keys.keys(),
                 server,
                 state,
-                data::logView,
+                base::logView,
                 ports.clients());
         base.resources().add(parts.configs.rolloutChecks);
         if (keys != null) {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
         this.dns = DnsPort.of(config, base.node());
-        this.health = new HealthRoutes(state, data::logView, group.members());
+        this.health = new HealthRoutes(state, base::logView, group.members());
+        Migration migration = migration(commands, mainPort);
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems);
 
         add(health);
-        add(operator.calls(this::dnsName));
+        add(operator.calls(this::dnsName, migration::covers));
         add(operator.metricsRoutes());
-        add(operator.dependencies());
+        add(operator.dependencies(migration::covers));
         add(operator.overview());
         add(parts.configs.secretCalls);
         add(operator.backups(data.durable()));
-        add(migration(commands, mainPort));
+        add(migration);
         addIf(Setting.CONSOLE, () -> operator.console(config.contextPath()));
         // Before the native protocol, which waits while its clients leave.
         addIf(Setting.NACOS, () -> nacos(operator.metrics()));
@@ -194,7 +195,7 @@ final class Features {
         return dns == null ? Sentence.EMPTY : dns.server().describe(service);
     }
 
-    private Feature migration(CommandExecutor commands, IntSupplier mainPort) {
+    private Migration migration(CommandExecutor commands, IntSupplier mainPort) {
         return new Migration(
                 new UnaryMethods(
                         base.access(),
@@ -212,7 +213,6 @@ final class Features {
                 base.access(),
                 parts.members,
                 base.workers(),
-                parts.migrating,
                 (id, server) -> protocols().forEach(each -> each.redirect(id, server)),
                 config.isDurable() ? config.dataDirectory() : null,
                 () -> new InetSocketAddress(config.bind(), mainPort.getAsInt()));

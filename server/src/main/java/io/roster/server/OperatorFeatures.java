@@ -64,6 +64,7 @@ import io.roster.server.worker.Lane;
 import io.roster.server.worker.Workers;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -115,12 +116,13 @@ public final class OperatorFeatures {
      * The services Operator, Drains and Diagnosis.
      *
      * @param dns says by which DNS name a service is found; empty if DNS is off
+     * @param isMigrating whether a running migration includes a namespace
      */
-    public Feature calls(Function<ServiceName, Sentence> dns) {
+    public Feature calls(Function<ServiceName, Sentence> dns, Predicate<String> isMigrating) {
         var callers = new Callers(registry, fanouts, decoder, others, workers);
         var propagation = new PropagationCalls(access, registry, decoder, members, node.propagation());
         var drains =
-                new DrainCalls(access, registry, decoder, parts.drains, parts.migrating, propagation, callers, workers);
+                new DrainCalls(access, registry, decoder, parts.drains, isMigrating, propagation, callers, workers);
         var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
         var explanations = new Explanations(registry, access, fanouts, results, addresses, dns, workers);
@@ -141,13 +143,13 @@ public final class OperatorFeatures {
                 usages, registry.limits(), new ScrapeTargets(registry, access, node.startupGrace()), metrics);
     }
 
-    Feature dependencies() {
+    Feature dependencies(Predicate<String> isMigrating) {
         return new DependencyCalls(
                 methods(DependenciesGrpc.getServiceDescriptor()),
                 access,
                 registry,
                 decoder,
-                parts.migrating,
+                isMigrating,
                 service -> new LocalEdges(registry, fanouts, node.clients(), node.startupGrace(), service),
                 others,
                 workers);

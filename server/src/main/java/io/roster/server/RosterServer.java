@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.durable.LogPeers;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
@@ -48,13 +49,13 @@ public final class RosterServer implements AutoCloseable {
 
     private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock) throws IOException {
         try {
-            ServerBase base = ServerBase.open(config, resources, clock);
+            ServerBase base = ServerBase.open(config, resources, this::logPeers, clock);
             node = base.node();
             MemberSource members = config.cluster().members();
             group = members == null ? ServerGroup.ALONE : ClusterGroup.open(base, members);
             data = ServerData.open(base, group);
             // After the saved state: the others take what this server sends first for all that it has.
-            group.connect(data.durable(), data.saved().isOn());
+            group.connect(data.saved().isOn());
             PortConfigs portConfigs = PortConfigs.of(base);
             features = new Features(base, group, data, portConfigs, this::state, this::port);
             // Before the long wait: a port that is in use ends the start at once.
@@ -77,6 +78,11 @@ public final class RosterServer implements AutoCloseable {
             resources.close();
             throw failure;
         }
+    }
+
+    /** The log stores who the members are, and calls them. So its store is built before them, and opened after them. */
+    private LogPeers logPeers() {
+        return group.log();
     }
 
     private ServerState state() {

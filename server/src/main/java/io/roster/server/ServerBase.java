@@ -2,9 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.admin.secrets.SecretKeyFile;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.durable.DurableFiles;
+import io.roster.server.durable.DurableLogView;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LogPeers;
+import io.roster.server.durable.UpgradeBackup;
+import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.files.FileWatcher;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
@@ -15,19 +24,22 @@ import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the other parts of a server stand on: its settings, threads, security and registry.
+ * What the other parts of a server stand on: its settings, threads, registry, durable store and security.
  *
  * @param tls null for plain text
+ * @param durable null if the server keeps no durable data. It is empty until {@link ServerData} opens it.
  */
 record ServerBase(
         ServerConfig config,
@@ -39,11 +51,14 @@ record ServerBase(
         @Nullable SecretKeyFile secretKeys,
         NettyEventLoops loops,
         StreamLimits streams,
-        RegistryNode node) {
+        RegistryNode node,
+        @Nullable DurableStore durable) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
 
-    static ServerBase open(ServerConfig config, Resources resources, UnaryOperator<EventLoop> clock)
+    /** @param peers the servers that share the Raft log; asked only when the log is opened */
+    static ServerBase open(
+            ServerConfig config, Resources resources, Supplier<LogPeers> peers, UnaryOperator<EventLoop> clock)
             throws IOException {
         DataDirectory.check(config.dataDirectory());
         Path keyPath = config.secretKeys();
@@ -52,7 +67,15 @@ record ServerBase(
         FileWatcher files = resources.add(new FileWatcher(workers));
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
-        AccessControl access = resources.add(openAccess(config, tls != null, files, workers));
+        NettyEventLoops loops =
+                resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
+        StreamLimits streams = config.streamLimits();
+        List<EventLoop> timed = loops.all().stream().map(clock).toList();
+        RegistryNode node = resources.add(new RegistryNode(timed, config.node(), newEpoch(), streams::rejectedCount));
+        node.startupGrace().awaitRetries(streams::expectsRetries);
+        DurableStore durable = config.isDurable() ? newStore(config, node, peers, workers) : null;
+        AccountStore accounts = durable == null ? AccountStore.NONE : durable;
+        AccessControl access = resources.add(openAccess(config, accounts, tls != null, files, workers));
         if (config.isOn(Setting.NACOS_TOKENS) && !access.authenticator().acceptTokensOfNacos()) {
             throw new ConfigException(
                     Setting.NACOS_TOKENS.key()
@@ -60,12 +83,6 @@ record ServerBase(
         }
         // Only now: access control has reported a key that others could read.
         DataDirectory.restrict(config.dataDirectory());
-        NettyEventLoops loops =
-                resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
-        StreamLimits streams = config.streamLimits();
-        List<EventLoop> timed = loops.all().stream().map(clock).toList();
-        RegistryNode node = resources.add(new RegistryNode(timed, config.node(), newEpoch(), streams::rejectedCount));
-        node.startupGrace().awaitRetries(streams::expectsRetries);
         long heartbeatMs = config.limits().heartbeats().intervalMs();
         if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
             log.warn(
@@ -74,7 +91,12 @@ record ServerBase(
                     heartbeatMs,
                     config.millis(Setting.HEARTBEAT_INTERVAL));
         }
-        return new ServerBase(config, resources, workers, files, tls, access, secretKeys, loops, streams, node);
+        return new ServerBase(
+                config, resources, workers, files, tls, access, secretKeys, loops, streams, node, durable);
+    }
+
+    DurableLogView logView() {
+        return durable == null ? DurableLogView.CLOSED : durable.view();
     }
 
     /** The loop for timers. */
@@ -87,7 +109,40 @@ record ServerBase(
         resources.add(loop().every(periodMs, task)::cancel);
     }
 
-    private static AccessControl openAccess(ServerConfig config, boolean hasTls, FileWatcher files, Workers workers)
+    private static DurableStore newStore(
+            ServerConfig config, RegistryNode node, Supplier<LogPeers> peers, Workers workers) {
+        Path ofServerAlone = config.dataDirectoryOutsideCluster();
+        if (ofServerAlone != null && Files.isDirectory(DurableStore.directoryIn(ofServerAlone))) {
+            log.warn(
+                    "the durable data of the server in {} is not used; to bring it into the cluster, start one member"
+                            + " with --data-dir {}",
+                    ofServerAlone,
+                    ofServerAlone);
+        }
+        // The lambdas keep the classes of the log from being loaded before they are needed.
+        DurableStore store = new DurableStore(
+                config.dataDirectory(),
+                node.registry(),
+                node.clients(),
+                new HistoryLimits(
+                        config.count(Setting.CONFIG_HISTORY_VERSIONS),
+                        TimeUnit.DAYS.toMillis(config.count(Setting.CONFIG_HISTORY_DAYS))),
+                config.configMemory(),
+                (directory, applier) -> new UpgradeBackup(
+                                config.dataDirectory(),
+                                new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock),
+                                ServerVersion.text())
+                        .open(directory, applier, (path, receiver) -> RatisLog.open(path, receiver, peers.get())),
+                (directory, applier, isDamageAccepted) -> RatisLog.read(directory, applier, isDamageAccepted),
+                workers);
+        if (config.cluster().members() != null) {
+            store.share();
+        }
+        return store;
+    }
+
+    private static AccessControl openAccess(
+            ServerConfig config, AccountStore accounts, boolean hasTls, FileWatcher files, Workers workers)
             throws IOException {
         Path users = config.users();
         if (users == null) {
@@ -101,6 +156,7 @@ record ServerBase(
         }
         return AccessControl.of(
                 users,
+                accounts,
                 config.tokenKey(),
                 config.millis(Setting.TOKEN_LIFETIME),
                 files,

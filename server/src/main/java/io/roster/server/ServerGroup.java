@@ -32,9 +32,6 @@ interface ServerGroup {
         return CheckPeers.NONE;
     }
 
-    /** Shares durable data with the others. */
-    default void share(DurableStore durable) {}
-
     /** What the others know of the earlier run of this server. Waits for them. */
     default Optional<List<Record>> findFormerClients() throws IOException {
         return Optional.empty();
@@ -55,7 +52,7 @@ interface ServerGroup {
      *
      * @param savesState whether this server keeps a snapshot of the registrations
      */
-    default void connect(@Nullable DurableStore durable, boolean savesState) throws IOException {}
+    default void connect(boolean savesState) throws IOException {}
 
     /** Waits until this server has its own data, and what the others have. */
     default void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {

@@ -4,7 +4,6 @@ package io.roster.server;
 
 import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.access.AccessOperations;
-import io.roster.server.admin.api.MigratingNamespaces;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.admin.api.ServerState;
@@ -50,7 +49,6 @@ public final class SharedParts {
 
     final AuthorizedRegistry commands;
     final NativeDecoder decoder;
-    final MigratingNamespaces migrating;
     final Deregistrations deregistrations;
     final NamespaceOperations namespaces;
     final ConfigParts configs;
@@ -94,7 +92,6 @@ public final class SharedParts {
 
         commands = new AuthorizedRegistry(registry, executor, access);
         decoder = new NativeDecoder(registry.limits());
-        migrating = new MigratingNamespaces();
         deregistrations = new Deregistrations(registry, node.propagation(), members);
         var namespaceClients = new NamespaceClients(fanouts, node.configClients(), members.others(), workers);
         namespaces = new NamespaceOperations(storedNamespaces, registry, store, access, namespaceClients);

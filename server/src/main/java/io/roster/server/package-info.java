@@ -5,7 +5,8 @@
  * before it:
  *
  * <ol>
- *   <li>{@code ServerBase} opens the threads, access control and the {@code RegistryNode}, a registry without ports.
+ *   <li>{@code ServerBase} opens the threads and the {@code RegistryNode}, a registry without ports. It builds the
+ *       durable store, still empty, and access control.
  *   <li>{@code ClusterGroup} finds the other members. A standalone server has {@code ServerGroup.ALONE} instead.
  *   <li>{@code ServerData} restores the snapshot and the Raft log.
  *   <li>{@code PortConfigs} computes the limits of the ports.

@@ -8,7 +8,6 @@ import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.admin.api.Feature;
-import io.roster.server.admin.api.MigratingNamespaces;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.SecretChecks;
@@ -71,7 +70,6 @@ public final class Migration implements Feature {
     /** Other members must not wait for an operator's call. Each asks about once a second. */
     private static final Purpose PLAN_ANSWERS = new Purpose("migration-plan", "calls about the move", 2, 100);
 
-    private final MigratingNamespaces migrating;
     private final @Nullable PlanFile file;
     private final Supplier<MigrationRunner> newRunner;
     private final ServerServiceDefinition service;
@@ -103,11 +101,9 @@ public final class Migration implements Feature {
             AccessControl access,
             Members members,
             Workers workers,
-            MigratingNamespaces migrating,
             BiConsumer<String, HostAndPort> redirector,
             @Nullable Path directory,
             Supplier<InetSocketAddress> mainPort) {
-        this.migrating = migrating;
         this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
         LocalServices localServices = new LocalServices(registry, executor, journal, access.audit());
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
@@ -191,7 +187,6 @@ public final class Migration implements Feature {
     /** Goes on with a migration that an earlier run has saved. */
     @Override
     public synchronized void start() {
-        migrating.define(this::covers);
         if (runner != null || (file != null && file.isExpected())) {
             runner().shared().updateJournal();
             runner().serve();
@@ -214,7 +209,7 @@ public final class Migration implements Feature {
     }
 
     /** Whether a running migration includes this namespace. Does not block. */
-    private boolean covers(String namespace) {
+    public boolean covers(String namespace) {
         MigrationRunner current = runner;
         if (current == null) {
             return false;

@@ -52,7 +52,7 @@ public final class AccessControl implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
     private final AuditLog audit = new AuditLog();
-    private final KnownUsers users = new KnownUsers();
+    private final KnownUsers users;
     private final Authenticator authenticator;
     private final OpenCalls openCalls;
     private final PolledSubscriptions polled;
@@ -64,6 +64,7 @@ public final class AccessControl implements AutoCloseable {
     private final @Nullable AccountEditor editor;
 
     private AccessControl() {
+        this.users = new KnownUsers(AccountStore.NONE);
         this.logins = null;
         this.signOn = null;
         this.file = null;
@@ -73,7 +74,14 @@ public final class AccessControl implements AutoCloseable {
         this.polled = new PolledSubscriptions(authenticator::standing, () -> 0);
     }
 
-    private AccessControl(Path path, LoginTokens tokens, Workers workers, LongSupplier nowMs, LongSupplier wallMs) {
+    private AccessControl(
+            Path path,
+            AccountStore accounts,
+            LoginTokens tokens,
+            Workers workers,
+            LongSupplier nowMs,
+            LongSupplier wallMs) {
+        this.users = new KnownUsers(accounts);
         UsersFile content = new UsersFile(path);
         this.logins = new LoginService(users::directory, tokens, audit, nowMs);
         this.signOn = new SingleSignOn(users::directory, tokens, audit, nowMs);
@@ -95,19 +103,27 @@ public final class AccessControl implements AutoCloseable {
      * Access control by a users file. The file is read again when it changes.
      *
      * @param users the users file
+     * @param accounts the durable accounts, which count beside those of the file
      * @param keys where the key for login tokens is if not in the users file
      * @param nowMs a monotonic clock
      * @throws IOException if the file or the key is invalid or unreadable
      */
     public static AccessControl of(
-            Path users, TokenKey keys, long tokenLifetimeMs, FileWatcher watch, Workers workers, LongSupplier nowMs)
+            Path users,
+            AccountStore accounts,
+            TokenKey keys,
+            long tokenLifetimeMs,
+            FileWatcher watch,
+            Workers workers,
+            LongSupplier nowMs)
             throws IOException {
-        return of(users, keys, tokenLifetimeMs, watch, workers, nowMs, System::currentTimeMillis);
+        return of(users, accounts, keys, tokenLifetimeMs, watch, workers, nowMs, System::currentTimeMillis);
     }
 
     /** The same with another clock for the time of day, by which logins expire. */
     public static AccessControl of(
             Path users,
+            AccountStore accounts,
             TokenKey keys,
             long tokenLifetimeMs,
             FileWatcher watch,
@@ -118,7 +134,7 @@ public final class AccessControl implements AutoCloseable {
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(users));
         byte[] key = keys.readOrCreate(new UsersFile(users).tokenKey());
         LoginTokens tokens = new LoginTokens(key, tokenLifetimeMs, wallMs);
-        AccessControl access = new AccessControl(users, tokens, workers, nowMs, wallMs);
+        AccessControl access = new AccessControl(users, accounts, tokens, workers, nowMs, wallMs);
         UsersEditor file = Objects.requireNonNull(access.file);
         file.reload();
         watch.watch(before, () -> {
@@ -134,13 +150,6 @@ public final class AccessControl implements AutoCloseable {
         UserDirectory next = content.read();
         users.use(next);
         signOn().use(next.issuers());
-    }
-
-    /** Accepts the durable accounts beside those of the users file. Has no effect if authentication is off. */
-    public void use(AccountStore durable) {
-        if (isOn()) {
-            users.use(durable);
-        }
     }
 
     /** Adds a task that runs when permissions may have changed. It runs on any thread and must not block. */

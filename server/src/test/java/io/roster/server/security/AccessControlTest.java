@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.security.authentication.LoginTokens;
@@ -60,6 +61,7 @@ class AccessControlTest {
     private AccessControl open() throws IOException {
         return AccessControl.of(
                 users.in(folder.resolve("users.json")),
+                AccountStore.NONE,
                 new TokenKey(null, folder.resolve("data")),
                 lifetimeMs,
                 watch,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.TokenKey;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.security.files.FileWatcher;
@@ -21,7 +22,13 @@ public final class TestAccess implements AutoCloseable {
     public TestAccess(Path folder, UsersText users) throws IOException {
         file = users.in(folder.resolve("users.json"));
         control = AccessControl.of(
-                file, new TokenKey(null, folder.resolve("data")), 60_000, watch, new Workers(), () -> 0);
+                file,
+                AccountStore.NONE,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                watch,
+                new Workers(),
+                () -> 0);
     }
 
     public AccessControl control() {

@@ -14,7 +14,6 @@ import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
-import io.roster.server.admin.api.MigratingNamespaces;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.UnaryMethods;
@@ -47,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,10 @@ public final class DrainCalls {
     private final Registry registry;
     private final NativeDecoder decoder;
     private final DurableDrains drains;
-    private final MigratingNamespaces migrating;
+
+    /** Whether a namespace also has consumers in another registry. Does not block. */
+    private final Predicate<String> isMigrating;
+
     private final PropagationCalls propagation;
     private final Callers callers;
     private final DrainEffects impact;
@@ -89,7 +92,7 @@ public final class DrainCalls {
             Registry registry,
             NativeDecoder decoder,
             DurableDrains drains,
-            MigratingNamespaces migrating,
+            Predicate<String> isMigrating,
             PropagationCalls propagation,
             Callers callers,
             Workers workers) {
@@ -97,7 +100,7 @@ public final class DrainCalls {
         this.registry = registry;
         this.decoder = decoder;
         this.drains = drains;
-        this.migrating = migrating;
+        this.isMigrating = isMigrating;
         this.propagation = propagation;
         this.callers = callers;
         this.impact = new DrainEffects(registry, callers);
@@ -395,7 +398,7 @@ public final class DrainCalls {
     }
 
     private boolean isMigrating(List<Forecast> all) {
-        return all.stream().anyMatch(each -> migrating.contains(each.service().namespace()));
+        return all.stream().anyMatch(each -> isMigrating.test(each.service().namespace()));
     }
 
     private long nowMs() {

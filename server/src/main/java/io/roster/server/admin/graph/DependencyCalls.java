@@ -10,7 +10,6 @@ import io.roster.proto.v1.DrainTargets;
 import io.roster.proto.v1.GetDependenciesRequest;
 import io.roster.proto.v1.GetDependenciesResponse;
 import io.roster.server.admin.api.Feature;
-import io.roster.server.admin.api.MigratingNamespaces;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
@@ -53,7 +52,10 @@ public final class DependencyCalls implements Feature {
     private final AccessControl access;
     private final Registry registry;
     private final NativeDecoder decoder;
-    private final MigratingNamespaces migrating;
+
+    /** Whether a namespace also has consumers in another registry. Does not block. */
+    private final Predicate<String> isMigrating;
+
     private final Lane lane;
     private final Question<GetDependenciesRequest, GetDependenciesResponse> edges;
 
@@ -62,7 +64,7 @@ public final class DependencyCalls implements Feature {
             AccessControl access,
             Registry registry,
             NativeDecoder decoder,
-            MigratingNamespaces migrating,
+            Predicate<String> isMigrating,
             Function<ServiceName, LocalEdges> localEdges,
             OtherServers others,
             Workers workers) {
@@ -70,7 +72,7 @@ public final class DependencyCalls implements Feature {
         this.access = access;
         this.registry = registry;
         this.decoder = decoder;
-        this.migrating = migrating;
+        this.isMigrating = isMigrating;
         this.lane = workers.open(SCANS);
         this.edges = Question.of(
                 others,
@@ -123,7 +125,7 @@ public final class DependencyCalls implements Feature {
                 .setAmbiguous(all.getAmbiguous())
                 .addAllSilentMembers(Iterables.concat(answers.failed(), answers.disconnected()))
                 .setStarting(all.getStarting())
-                .setMigrating(migrating.contains(service.namespace()));
+                .setMigrating(isMigrating.test(service.namespace()));
         if (operable.test(source)) {
             response.setDrainTargets(drainTargets(registry.facts(source).join()));
         }

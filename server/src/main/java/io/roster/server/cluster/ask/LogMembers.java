@@ -13,12 +13,12 @@ import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
+import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.LogPeers;
 import io.roster.server.storage.FormatVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the calls of the durable log between the members over gRPC. Thread: any. */
@@ -32,28 +32,20 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     private final KnownMembers known;
     private final MemberCalls calls;
-    private volatile @Nullable Handler handler;
-    private volatile BooleanSupplier hasLog = () -> false;
-    private volatile Runnable opening = () -> {};
 
-    public LogMembers(KnownMembers known, MemberCalls calls) {
+    /** Null if this server keeps no durable data. */
+    private final @Nullable DurableStore durable;
+
+    private volatile @Nullable Handler handler;
+
+    public LogMembers(KnownMembers known, MemberCalls calls, @Nullable DurableStore durable) {
+        this.durable = durable;
         this.known = known;
         this.calls = calls;
     }
 
     public MemberList list() {
         return known.present().members();
-    }
-
-    /**
-     * Sets what happens while the log is closed.
-     *
-     * @param isPresent whether this server has a log
-     * @param open opens it or creates it; runs when another server needs it
-     */
-    public void whileClosed(BooleanSupplier isPresent, Runnable open) {
-        hasLog = isPresent;
-        opening = open;
     }
 
     @Override
@@ -147,12 +139,14 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
         if (call.hasStatus() && !call.getStatus().getBegins()) {
             return CompletableFuture.completedFuture(LogAnswer.newBuilder()
                     .setStatus(LogStatus.newBuilder()
-                            .setHasLog(hasLog.getAsBoolean())
+                            .setHasLog(durable != null && durable.hasLog())
                             .setVersion(FormatVersions.KNOWN.newest())
                             .setCommitted(-1))
                     .build());
         }
-        opening.run();
+        if (durable != null) {
+            durable.openForOthers();
+        }
         return CompletableFuture.failedFuture(
                 new IllegalStateException("the durable log of " + self() + " is not open"));
     }

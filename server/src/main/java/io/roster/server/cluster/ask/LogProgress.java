@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.ask;
 
+import io.roster.server.durable.DurableLogView;
 import io.roster.server.loop.EventLoop;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** How much of the durable log this server has applied. Thread: any. */
 public final class LogProgress {
@@ -12,30 +13,16 @@ public final class LogProgress {
     private static final long CHECK_MS = 10;
 
     private final EventLoop loop;
+    private final Supplier<DurableLogView> log;
 
-    /** Set before the cluster port is open, like {@link #committed}. */
-    private volatile LongSupplier applied = () -> 0;
-
-    private volatile LongSupplier committed = () -> 0;
-
-    public LogProgress(EventLoop loop) {
+    public LogProgress(EventLoop loop, Supplier<DurableLogView> log) {
         this.loop = loop;
-    }
-
-    /**
-     * Sets the log.
-     *
-     * @param lastCommitted returns the last entry that a majority has
-     * @param lastApplied returns the last entry that this server has applied
-     */
-    public void use(LongSupplier lastCommitted, LongSupplier lastApplied) {
-        committed = lastCommitted;
-        applied = lastApplied;
+        this.log = log;
     }
 
     /** The last entry that a majority has. */
     long committed() {
-        return committed.getAsLong();
+        return log.get().committed();
     }
 
     /** Completes with true when this server has applied an entry, or with false when the time has passed. */
@@ -46,7 +33,7 @@ public final class LogProgress {
     }
 
     private void check(long index, long deadlineMs, CompletableFuture<Boolean> result) {
-        if (applied.getAsLong() >= index) {
+        if (log.get().applied() >= index) {
             result.complete(true);
         } else if (loop.nowMs() >= deadlineMs) {
             result.complete(false);

@@ -59,8 +59,8 @@ public final class MemberAgreement implements AutoCloseable {
     private final EventLoop loop;
     private final Lane lane;
 
-    /** Null if this server keeps no durable data. Written once, before the start. */
-    private volatile @Nullable DurableStore durable;
+    /** Null if this server keeps no durable data. */
+    private final @Nullable DurableStore durable;
 
     private volatile boolean isStarted;
 
@@ -79,19 +79,19 @@ public final class MemberAgreement implements AutoCloseable {
     private MemberList connectedTo;
 
     public MemberAgreement(
-            KnownMembers known, Membership membership, MemberCalls calls, EventLoop loop, Workers workers) {
+            KnownMembers known,
+            Membership membership,
+            MemberCalls calls,
+            @Nullable DurableStore durable,
+            EventLoop loop,
+            Workers workers) {
+        this.durable = durable;
         this.known = known;
         this.membership = membership;
         this.calls = calls;
         this.loop = loop;
         this.lane = workers.open(CHANGES);
         this.connectedTo = known.present().peers();
-    }
-
-    /** Called before the log is opened. */
-    public void use(DurableStore store) {
-        durable = store;
-        known.use(store::members, store::hasLog);
     }
 
     /** Called when the replication streams have started. */
@@ -151,12 +151,11 @@ public final class MemberAgreement implements AutoCloseable {
     /** The store, if this server or another member has a Raft log; otherwise null. */
     @Nullable
     DurableStore storeWithLog() {
-        DurableStore store = durable;
-        return store != null
+        return durable != null
                         && (known.present().isInLog()
-                                || store.hasLog()
+                                || durable.hasLog()
                                 || membership.view().isLogElsewhere())
-                ? store
+                ? durable
                 : null;
     }
 
@@ -214,8 +213,7 @@ public final class MemberAgreement implements AutoCloseable {
             return RegistryException.precondition(ErrorText.QUORUM_AT_RISK.of(
                     staying.connectedCount(), staying.all().size(), String.join(", ", staying.disconnected())));
         }
-        DurableStore store = durable;
-        String leader = store == null ? "" : store.view().leader();
+        String leader = durable == null ? "" : durable.view().leader();
         return leader.isEmpty()
                         || members.contains(leader)
                         || staying.all().stream().anyMatch(each -> couldLead(each, staying))
@@ -242,12 +240,11 @@ public final class MemberAgreement implements AutoCloseable {
 
     private void round() {
         try {
-            DurableStore store = durable;
-            if (store != null
-                    && store.view()
+            if (durable != null
+                    && durable.view()
                             .leader()
                             .equals(known.present().members().self().name())) {
-                applyLists(store);
+                applyLists(durable);
             } else {
                 rejection = "";
                 exchange();
@@ -263,9 +260,8 @@ public final class MemberAgreement implements AutoCloseable {
     }
 
     private MembersReport report() {
-        DurableStore store = durable;
         return known.report(membership.view().connected())
-                .addAllVoters(store == null ? List.of() : store.view().voters())
+                .addAllVoters(durable == null ? List.of() : durable.view().voters())
                 .build();
     }
 

@@ -37,34 +37,39 @@ public final class SharedLog implements AutoCloseable {
     private final LogProgress progress;
     private final EventLoop loop;
 
-    /** Null if this server keeps no durable data. Written once, by {@link #start}. */
-    private volatile @Nullable DurableStore durable;
+    /** Both are null if this server keeps no durable data. */
+    private final @Nullable DurableStore durable;
 
+    private final @Nullable ClusterReadIndex readIndex;
     private volatile EventLoop.@Nullable Timer timer;
-    private volatile @Nullable ClusterReadIndex readIndex;
 
-    public SharedLog(Membership membership, LogMembers logMembers, LogProgress progress, EventLoop loop) {
+    public SharedLog(
+            Membership membership,
+            LogMembers logMembers,
+            LogProgress progress,
+            @Nullable DurableStore durable,
+            EventLoop loop) {
         this.membership = membership;
         this.logMembers = logMembers;
         this.progress = progress;
+        this.durable = durable;
         this.loop = loop;
+        this.readIndex =
+                durable == null ? null : new ClusterReadIndex(loop, () -> confirmCurrent(durable), durable::isOpening);
     }
 
-    /** From now on the log is opened when another member needs it or has one. Called before the cluster port opens. */
-    public void start(DurableStore store) {
-        durable = store;
-        progress.use(() -> store.view().committed(), () -> store.view().applied());
-        logMembers.whileClosed(store::hasLog, store::openForOthers);
-        membership.reportLog(store::isOpen);
+    /** From now on the log is opened when another member has one. Called before the cluster port opens. */
+    public void start() {
+        if (durable == null || readIndex == null) {
+            return;
+        }
         // A member may get its log later than this server starts, for example from a backup.
         timer = loop.every(CHECK_MS, () -> {
-            if (membership.view().isLogElsewhere() && !store.isOpen()) {
-                store.openForOthers();
+            if (membership.view().isLogElsewhere() && !durable.isOpen()) {
+                durable.openForOthers();
             }
         });
-        ClusterReadIndex rounds = new ClusterReadIndex(loop, () -> confirmCurrent(store), store::isOpening);
-        readIndex = rounds;
-        rounds.start();
+        readIndex.start();
     }
 
     public ReadIndex readIndex() {
@@ -135,11 +140,10 @@ public final class SharedLog implements AutoCloseable {
 
     /** Lets a member lead the log. */
     public CompletableFuture<Void> lead(String member) {
-        DurableStore store = durable;
-        if (store == null) {
+        if (durable == null) {
             return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.NOT_DURABLE.of()));
         }
-        return store.transferLead(member);
+        return durable.transferLead(member);
     }
 
     @Override

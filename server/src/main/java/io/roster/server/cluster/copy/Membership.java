@@ -52,7 +52,7 @@ public final class Membership {
     private volatile ClusterView view = ClusterView.EMPTY;
 
     /** Whether this server has a durable log. */
-    private volatile BooleanSupplier hasLog = () -> false;
+    private final BooleanSupplier hasLog;
 
     private final CompletableFuture<Void> copied = new CompletableFuture<>();
     private long checkedMs;
@@ -67,6 +67,7 @@ public final class Membership {
      * @param access gives the members each other's keys for login tokens; off if the connections are not encrypted
      * @param usersDigest see {@link AccessControl#usersDigest}
      * @param streams the number of this server's gRPC streams
+     * @param hasLog whether this server has an open durable log
      * @param joins learns which servers connect to this one
      */
     public Membership(
@@ -79,12 +80,14 @@ public final class Membership {
             AccessControl access,
             Supplier<String> usersDigest,
             IntSupplier streams,
+            BooleanSupplier hasLog,
             FeedServer.JoinListener joins) {
         this.members = members;
         this.config = config;
         this.registry = registry;
         this.version = version;
         this.streams = streams;
+        this.hasLog = hasLog;
         this.loop = registry.shards().get(0).loop();
         this.startMs = loop.nowMs();
         this.feeds = new Feeds(registry, () -> view.beacon());
@@ -165,11 +168,6 @@ public final class Membership {
                 .thenCompose(applied -> registry.whenPublished())
                 .thenAccept(copied::complete);
         loop.every(CHECK_MS, this::check);
-    }
-
-    /** Sets the check whose result the other members receive: whether this server has an open durable log. Any thread. */
-    public void reportLog(BooleanSupplier isOpen) {
-        hasLog = isOpen;
     }
 
     /** The members have changed. Any thread. */

@@ -30,8 +30,8 @@ public final class KnownMembers {
     private final Member self;
     private final boolean isFoundByDns;
 
-    private volatile Supplier<StoredMembers> applied = StoredMembers::getDefaultInstance;
-    private volatile BooleanSupplier hasLog = () -> false;
+    private final Supplier<StoredMembers> applied;
+    private final BooleanSupplier hasLog;
 
     /** The last list of this server that had this server. */
     private MemberList own;
@@ -68,19 +68,20 @@ public final class KnownMembers {
      */
     public record Present(MemberList members, MemberList peers, boolean isInLog, boolean isRemoved) {}
 
-    /** @param isFoundByDns whether addresses come and go without an operator */
-    public KnownMembers(MemberList first, boolean isFoundByDns) {
+    /**
+     * @param isFoundByDns whether addresses come and go without an operator
+     * @param applied the members in this server's copy of the log
+     * @param hasLog whether it has such a copy
+     */
+    public KnownMembers(
+            MemberList first, boolean isFoundByDns, Supplier<StoredMembers> applied, BooleanSupplier hasLog) {
+        this.applied = applied;
+        this.hasLog = hasLog;
         this.self = first.self();
         this.isFoundByDns = isFoundByDns;
         this.own = first;
         this.latest = first;
         this.present = new Present(first, first, false, false);
-    }
-
-    /** This server keeps durable data. Called before its log is opened. */
-    public void use(Supplier<StoredMembers> appliedMembers, BooleanSupplier hasOwnLog) {
-        applied = appliedMembers;
-        hasLog = hasOwnLog;
     }
 
     public Present present() {

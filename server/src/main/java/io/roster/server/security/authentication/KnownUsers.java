@@ -26,7 +26,13 @@ public final class KnownUsers {
     /** The users file and the durable accounts. Written with this object's lock. */
     private volatile UserDirectory directory = new UserDirectory();
 
-    private volatile AccountStore store = AccountStore.NONE;
+    private final AccountStore store;
+
+    /** Follows the durable accounts in a store that has not been opened yet. */
+    public KnownUsers(AccountStore store) {
+        this.store = store;
+        store.onChange(this::update);
+    }
 
     public UserDirectory directory() {
         return directory;
@@ -73,13 +79,6 @@ public final class KnownUsers {
     /** Tries again to store the revocations of removed users. Does not block. */
     public void saveRemovals() {
         removed.retry();
-    }
-
-    /** Follows the durable accounts from now on. */
-    public void use(AccountStore durable) {
-        store = durable;
-        durable.onChange(this::update);
-        update();
     }
 
     /** Puts a change of the durable accounts in force that their store has not reported yet. May wait for the store. */

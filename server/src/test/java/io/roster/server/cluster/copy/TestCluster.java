@@ -159,6 +159,7 @@ final class TestCluster {
                 AccessControl.off(),
                 () -> "",
                 () -> 0,
+                () -> false,
                 (member, from, refusal) -> {});
     }
 

@@ -29,7 +29,7 @@ class KnownMembersTest {
 
     @Test
     void aServerWithoutALogBelievesOnlyThoseThatItAsks() {
-        KnownMembers known = new KnownMembers(list("abc", 3), false);
+        KnownMembers known = new KnownMembers(list("abc", 3), false, StoredMembers::getDefaultInstance, () -> false);
         MembersReport report = report("log", stored(7, "abcde"));
 
         known.onQuestion(report);
@@ -97,8 +97,7 @@ class KnownMembersTest {
     }
 
     private KnownMembers withLog(String list, boolean isFoundByDns) {
-        KnownMembers known = new KnownMembers(list(list, list.length()), isFoundByDns);
-        known.use(() -> applied, () -> true);
+        KnownMembers known = new KnownMembers(list(list, list.length()), isFoundByDns, () -> applied, () -> true);
         known.onLogId("log");
         return known;
     }

@@ -119,7 +119,7 @@ final class NativeWireServer implements AutoCloseable {
         services = NativeFeature.of(node.node(), parts, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
-        Stream.of(services, node.operator(parts).calls(service -> Sentence.EMPTY))
+        Stream.of(services, node.operator(parts).calls(service -> Sentence.EMPTY, namespace -> false))
                 .flatMap(feature -> feature.definitions().stream())
                 .forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {

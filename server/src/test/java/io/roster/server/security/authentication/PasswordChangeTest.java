@@ -51,7 +51,13 @@ class PasswordChangeTest {
                 .token(TOKEN, "robot", "read *")
                 .in(folder.resolve("users.json"));
         access = AccessControl.of(
-                file, new TokenKey(null, folder.resolve("data")), 60_000, watcher, new Workers(), nowMs::get);
+                file,
+                AccountStore.NONE,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                watcher,
+                new Workers(),
+                nowMs::get);
     }
 
     @Test

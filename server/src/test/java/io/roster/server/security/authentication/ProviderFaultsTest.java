@@ -80,7 +80,13 @@ class ProviderFaultsTest {
                    "redirectUris": ["%s"], "rules": [{"claim": "sub", "value": "orders", "roles": ["ROLE_ADMIN"]}]}]}
                 """.formatted(UsersText.SECRET, issuer, CONSOLE));
         access = AccessControl.of(
-                users, new TokenKey(null, folder.resolve("data")), 60_000, watch, new Workers(), nowMs::get);
+                users,
+                AccountStore.NONE,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                watch,
+                new Workers(),
+                nowMs::get);
     }
 
     @AfterEach

@@ -143,9 +143,7 @@ class RevocationClockTest {
                 {'issuers': [{'name': 'k8s', 'issuer': '%s', 'audience': 'roster', %s
                   'rules': [{'claim': 'sub', 'value': 'pod', 'grants': [{'role': 'read', 'namespace': '*'}]}]}]}
                 """.formatted(issuer, keys).replace('\'', '"'));
-        access = AccessControl.of(
-                users, new TokenKey(null, folder.resolve("data")), 60_000, files, new Workers(), () -> monotonicMs);
-        access.use(new AccountStore() {
+        AccountStore store = new AccountStore() {
             private Accounts accounts = Accounts.NONE;
             private Runnable onChange = () -> {};
 
@@ -165,7 +163,15 @@ class RevocationClockTest {
             public void onChange(Runnable task) {
                 onChange = task;
             }
-        });
+        };
+        access = AccessControl.of(
+                users,
+                store,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                files,
+                new Workers(),
+                () -> monotonicMs);
     }
 
     /** Answers the requests for the discovery document and for the keys with one document. */

@@ -87,13 +87,13 @@ class StandingTest {
                 .replace("GRANTS", "\"grants\": [{\"role\": \"read\", \"namespace\": \"*\"}]"));
         access = AccessControl.of(
                 users,
+                store,
                 new TokenKey(null, folder.resolve("data")),
                 LIFETIME_MS,
                 files,
                 new Workers(),
                 () -> nowMs,
                 () -> wallMs);
-        access.use(store);
     }
 
     @AfterEach

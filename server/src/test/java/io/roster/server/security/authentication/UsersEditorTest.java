@@ -37,7 +37,13 @@ class UsersEditorTest {
                 .token(ApiToken.random(), "robot", "read *")
                 .in(folder.resolve("users.json"));
         access = AccessControl.of(
-                file, new TokenKey(null, folder.resolve("data")), 60_000, watcher, new Workers(), () -> 0);
+                file,
+                AccountStore.NONE,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                watcher,
+                new Workers(),
+                () -> 0);
     }
 
     private void login(String password) {
@@ -105,7 +111,13 @@ class UsersEditorTest {
     void aMountedFileIsLeftAlone(@TempDir Path folder) throws IOException {
         Path link = Files.createSymbolicLink(folder.resolve("users.json"), file);
         try (AccessControl mounted = AccessControl.of(
-                link, new TokenKey(null, folder.resolve("data")), 60_000, watcher, new Workers(), () -> 0)) {
+                link,
+                AccountStore.NONE,
+                new TokenKey(null, folder.resolve("data")),
+                60_000,
+                watcher,
+                new Workers(),
+                () -> 0)) {
             assertThatThrownBy(() -> mounted.editor().deleteToken("robot").join())
                     .hasMessageContaining("another program manages it");
         }

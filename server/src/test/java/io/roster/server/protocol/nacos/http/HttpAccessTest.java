@@ -66,7 +66,7 @@ class HttpAccessTest {
             Router router = new Router();
             api.addHealthRoutes(router);
             api.addRoutes(router);
-            operator.calls(service -> Sentence.EMPTY).addRoutes(router);
+            operator.calls(service -> Sentence.EMPTY, namespace -> false).addRoutes(router);
             operator.metricsRoutes().addRoutes(router);
             return router.permissions();
         }
