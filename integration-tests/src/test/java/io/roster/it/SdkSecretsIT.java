@@ -11,6 +11,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Config;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
@@ -71,6 +72,21 @@ class SdkSecretsIT {
         assertThat(read(offline.cacheSecrets(true))).isEqualTo("hunter2");
         assertThatThrownBy(() -> read(offline.cacheSecrets(false))).hasMessageStartingWith("TIMEOUT");
         assertThat(SecretServer.allFiles(cache)).isEmpty();
+    }
+
+    @Test
+    void aRejectedCiphertextDeletesTheEarlierVersion() throws IOException {
+        server.put("db", "hunter2");
+        read(cached("operator"));
+        server.put("db", server.seal("hunter2"));
+        try (RosterClient client = cached("operator").build()) {
+            AcknowledgingConfigListener rejecting = (config, report) -> report.rejected("ciphertext");
+            client.configs().subscribe("db", rejecting);
+
+            await().atMost(Timeouts.EVENT)
+                    .ignoreExceptions()
+                    .until(() -> SecretServer.allFiles(cache).isEmpty());
+        }
     }
 
     @Test

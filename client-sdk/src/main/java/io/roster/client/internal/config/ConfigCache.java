@@ -74,7 +74,12 @@ public final class ConfigCache {
 
     /** The version may have been saved already, by a read or for an earlier listener. */
     void onRejected(ConfigName name, Configuration version) {
-        cache.revert(CacheKey.config(name), essentials(version));
+        if (ConfigMessages.isSealed(version)) {
+            // This deletes the earlier version, whose plain text the client may no longer have.
+            save(name, version);
+        } else {
+            cache.revert(CacheKey.config(name), essentials(version));
+        }
     }
 
     public void onDenied(ConfigName name) {
