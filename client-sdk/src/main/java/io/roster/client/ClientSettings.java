@@ -30,7 +30,8 @@ record ClientSettings(
         @Nullable Executor listenerExecutor,
         ClientIdentity identity,
         @Nullable Path cacheDirectory,
-        boolean cachesSecrets) {
+        boolean cachesSecrets,
+        boolean startsOffline) {
     private static final int MAX_LABELS = 32;
 
     static final long DEFAULT_TIMEOUT_MS = 5_000;

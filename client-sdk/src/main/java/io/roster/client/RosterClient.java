@@ -103,6 +103,9 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 new Connector.Target(settings.servers(), channels, settings.identity(), hello(settings)),
                 random,
                 new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, cache, heartbeats));
+        if (settings.startsOffline()) {
+            calls.startOffline();
+        }
         loop.execute(calls::onLost);
         loop.execute(connector::connect);
     }
@@ -220,6 +223,19 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     @Override
     public ServerStatus serverStatus() {
         return connector.status();
+    }
+
+    /**
+     * Whether the client has had no connection for a whole {@linkplain RosterClientBuilder#timeout timeout}. It then
+     * returns values from the local cache without waiting.
+     */
+    public boolean isOffline() {
+        return calls.isOffline();
+    }
+
+    /** The last list of a subscribed service, without a request. Empty unless the whole list has arrived. */
+    public Optional<InstanceList> subscribedInstances(ServiceName service) {
+        return Optional.ofNullable(subscriptions.list(whole(service)));
     }
 
     /**

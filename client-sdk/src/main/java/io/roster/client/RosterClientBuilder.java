@@ -23,9 +23,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link RosterClient}. Not thread-safe. */
@@ -42,6 +49,7 @@ public final class RosterClientBuilder {
     private ChannelFactory channels = ChannelFactory.PLAINTEXT;
     private @Nullable Path localCache;
     private boolean cachesSecrets;
+    private boolean startsOffline;
 
     /** Who the client's certificate says it is; empty without one. */
     private String certificateOwner = "";
@@ -157,6 +165,49 @@ public final class RosterClientBuilder {
         });
     }
 
+    /**
+     * Encrypts connections with TLS, with certificates that may change while the client runs. The client calls both
+     * suppliers now and for each new connection, so they must not block. Open connections stay as they are.
+     *
+     * @param keys for mutual TLS; an empty array presents no certificate
+     * @param trust decides which servers are accepted
+     * @throws RosterException INVALID_ARGUMENT if the managers cannot be used now
+     */
+    public RosterClientBuilder tls(Supplier<KeyManager[]> keys, Supplier<TrustManager[]> trust) {
+        // A context of its own for each connection: a resumed TLS session would keep the former certificate.
+        ChannelFactory tls = address -> ChannelFactory.secured(TlsChannelCredentials.newBuilder()
+                        .keyManager(keys.get())
+                        .trustManager(trust.get())
+                        .build())
+                .open(address);
+        try {
+            tls.open(new ServerAddress("127.0.0.1", 1)).shutdownNow();
+            certificateOwner = owners(keys.get());
+        } catch (CertificateException | RuntimeException unusable) {
+            throw new RosterException(
+                    RosterException.Code.INVALID_ARGUMENT,
+                    "tls: the key and trust managers cannot be used: " + unusable.getMessage(),
+                    "tls",
+                    unusable);
+        }
+        channels = tls;
+        return this;
+    }
+
+    private static String owners(KeyManager[] managers) throws CertificateException {
+        Set<String> owners = new TreeSet<>();
+        for (KeyManager manager : managers) {
+            if (manager instanceof X509KeyManager keys) {
+                for (String type : List.of("RSA", "RSASSA-PSS", "EC", "EdDSA")) {
+                    for (String alias : Objects.requireNonNullElse(keys.getClientAliases(type, null), new String[0])) {
+                        owners.add(owner(keys.getCertificateChain(alias)[0].getEncoded()));
+                    }
+                }
+            }
+        }
+        return String.join(",", owners);
+    }
+
     /** It stays the same when the certificate is renewed. */
     private static String owner(byte[] pem) {
         try {
@@ -242,6 +293,15 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Starts the client {@linkplain RosterClient#isOffline offline}, so that it does not wait before it uses the {@link
+     * #localCache}. Use it when another client has just waited for the same servers. It connects as usual.
+     */
+    public RosterClientBuilder startOffline() {
+        startsOffline = true;
+        return this;
+    }
+
+    /**
      * Makes the client. It connects in the background.
      *
      * @throws RosterException INVALID_ARGUMENT without a server or with a value out of range
@@ -263,7 +323,8 @@ public final class RosterClientBuilder {
                 listenerExecutor,
                 identity,
                 localCache == null ? null : localCache.resolve(cacheName()),
-                cachesSecrets);
+                cachesSecrets,
+                startsOffline);
     }
 
     private String cacheName() {

@@ -60,7 +60,7 @@ final class PublicApiTest {
                                         .flatMap(type -> type.getAllInvolvedRawTypes().stream()))
                         .map(JavaClass::getBaseComponentType)
                         .filter(type -> !type.isPrimitive())
-                        .filter(not(resideInAnyPackage("java..", "io.roster.client")))
+                        .filter(not(resideInAnyPackage("java..", "javax.net.ssl", "io.roster.client")))
                         .forEach(type -> events.add(SimpleConditionEvent.violated(
                                 unit, unit.getFullName() + " speaks of " + type.getName())));
             }

@@ -32,6 +32,7 @@ final class RosterClientBuilderTest {
                         null,
                         new ClientIdentity.Anonymous(),
                         null,
+                        false,
                         false));
     }
 
@@ -48,6 +49,7 @@ final class RosterClientBuilderTest {
                 .gracePeriod(Duration.ofMillis(750))
                 .heartbeats()
                 .cacheSecrets(true)
+                .startOffline()
                 .listenerExecutor(executor)
                 .credentials("deployer", "hunter2")
                 .settings();
@@ -64,6 +66,7 @@ final class RosterClientBuilderTest {
                         executor,
                         new ClientIdentity.Password("deployer", "hunter2"),
                         null,
+                        true,
                         true));
         assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");
     }

@@ -172,6 +172,22 @@ class LocalCacheIT {
     }
 
     @Test
+    void aClientThatStartsOfflineUsesTheCacheAtOnceAndConnectsLater() throws Exception {
+        start(Map.of());
+        fill(open(client()));
+        stop();
+
+        RosterClient client = open(client().timeout(Duration.ofDays(1)).startOffline());
+        assertThat(client.isOffline()).isTrue();
+        assertThat(client.getAllInstancesAsync("orders"))
+                .succeedsWithin(Timeouts.EVENT)
+                .matches(InstanceList::isStale);
+
+        start(Map.of());
+        await().atMost(Timeouts.EVENT).until(() -> !client.isOffline());
+    }
+
+    @Test
     void canariesAndRejectedContentsAreNotSaved() throws Exception {
         start(Map.of());
         Configs operator = open(client()).configs();

@@ -33,7 +33,7 @@ public final class Calls {
     private boolean isClosed;
 
     /** Whether there was no session for a whole timeout. Then calls do not wait before they use the local cache. */
-    private boolean isOffline;
+    private volatile boolean isOffline;
 
     private EventLoop.@Nullable Timer offlineTimer;
 
@@ -82,6 +82,16 @@ public final class Calls {
         isOffline = false;
         cancelOfflineTimer();
         List.copyOf(pending).forEach(call -> call.sendOn(ready));
+    }
+
+    /** Any thread, before the client connects. */
+    public void startOffline() {
+        isOffline = true;
+    }
+
+    /** Any thread. */
+    public boolean isOffline() {
+        return isOffline;
     }
 
     /** There is no session, or none yet. */
