@@ -200,6 +200,7 @@ public final class NacosFeature {
                 node.clients(),
                 node.startupGrace(),
                 parts.deregistrations,
+                parts.drains,
                 node.queries(),
                 parts.services,
                 parts.clients,

@@ -100,6 +100,7 @@ class DrainTest {
     void marksThatAreSentBackDoNotTurnAnOverrideIntoADrain() {
         register("echo", "rest", "e");
         run(0, "drain --zone e");
+        run(0, "override echo 127.0.0.9:2 --enabled false");
         run(0, "override echo 127.0.0.9:2 --enabled false --metadata roster.drained.zone=e");
         run(0, "undrain --zone e");
         assertThat(site.ports("echo")).containsExactly(1);

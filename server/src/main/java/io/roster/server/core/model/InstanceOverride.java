@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,14 @@ public record InstanceOverride(
         Map<String, String> merged = new HashMap<>(result.metadata());
         merged.putAll(metadata);
         return result.withMetadata(merged);
+    }
+
+    /** These values without those that one of the drains gives its instance: disabled, or the weight 0. */
+    public InstanceOverride withoutEffectOf(List<Drain> drains) {
+        boolean repeatsDisabled =
+                Boolean.FALSE.equals(enabled) && drains.stream().anyMatch(drain -> !drain.keepsListed());
+        boolean repeatsWeight = weight != null && weight == 0 && drains.stream().anyMatch(Drain::keepsListed);
+        return new InstanceOverride(repeatsDisabled ? null : enabled, repeatsWeight ? null : weight, metadata);
     }
 
     /** This override with the values of a newer one, as far as that has any. */

@@ -13,6 +13,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -162,7 +163,13 @@ public final class InstanceNames {
     private static boolean isCopied(InstanceOverride patch) {
         Map<String, String> metadata = patch.metadata();
         return metadata != null
-                && (metadata.containsKey(TrafficRules.STARTING) || metadata.containsKey(AddressRules.REGISTERED));
+                && (metadata.containsKey(TrafficRules.STARTING)
+                        || metadata.containsKey(AddressRules.REGISTERED)
+                        || hasDrainMark(patch));
+    }
+
+    private static boolean hasDrainMark(InstanceOverride patch) {
+        return !ReleasedForm.drainsIn(patch).isEmpty();
     }
 
     private static SetOverride checked(SetOverride set, ServiceFacts facts) {
@@ -180,11 +187,11 @@ public final class InstanceNames {
         Map<String, String> metadata = new HashMap<>(given);
         metadata.remove(TrafficRules.STARTING);
         metadata.remove(AddressRules.REGISTERED);
-        return new SetOverride(
-                set.service(),
-                set.key(),
-                new InstanceOverride(set.patch().enabled(), weight, metadata),
-                set.condition());
+        InstanceOverride meant = new InstanceOverride(set.patch().enabled(), weight, metadata);
+        if (hasDrainMark(set.patch()) && !named.isEmpty()) {
+            meant = meant.withoutEffectOf(named.get(0).drains());
+        }
+        return new SetOverride(set.service(), set.key(), meant, set.condition());
     }
 
     private RegistryCommand<?> withStoredKeys(RegistryCommand<?> command) {

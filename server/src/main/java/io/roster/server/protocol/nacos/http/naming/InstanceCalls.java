@@ -55,6 +55,7 @@ final class InstanceCalls {
     private final FormReader reader;
     private final InstanceKinds kinds;
     private final InstanceSearch search;
+    private final WrittenBackValues writtenBack;
 
     InstanceCalls(
             Registry registry,
@@ -64,7 +65,8 @@ final class InstanceCalls {
             Deregistrations deregistrations,
             FormReader reader,
             InstanceKinds kinds,
-            InstanceSearch search) {
+            InstanceSearch search,
+            WrittenBackValues writtenBack) {
         this.registry = registry;
         this.commands = commands;
         this.clients = clients;
@@ -73,16 +75,21 @@ final class InstanceCalls {
         this.reader = reader;
         this.kinds = kinds;
         this.search = search;
+        this.writtenBack = writtenBack;
     }
 
     void register(Exchange exchange, ServiceName service) {
         Instance instance = reader.instance(exchange.parameters());
         if (instance.isPersistent()) {
             kinds.check(service, true);
-            NacosCalls.execute(
-                    commands,
+            writtenBack.withMeant(
                     exchange,
-                    new RegisterPersistentInstances(service, List.of(instance), InstanceMatch.ADDRESS));
+                    service,
+                    instance,
+                    meant -> NacosCalls.execute(
+                            commands,
+                            exchange,
+                            new RegisterPersistentInstances(service, List.of(meant), InstanceMatch.ADDRESS)));
         } else {
             register(exchange, service, instance, () -> exchange.data("ok"));
         }
@@ -193,21 +200,16 @@ final class InstanceCalls {
                     "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
                             + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
         }
+        InstanceOverride given = new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata());
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         InstanceKey key = search.meantByOperator(exchange, service, instance.key());
         exchange.answerWhen(
                 registry.inheritance().claims(service, each -> registry.claimsAt(each, key.ip(), key.port())),
                 claims -> {
                     ClaimView found = InstanceSearch.find(claims, key, hasCluster);
-                    override(
-                            exchange,
-                            new SetOverride(
-                                    service,
-                                    found == null
-                                            ? key
-                                            : found.registration().instance().key(),
-                                    new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata()),
-                                    SetOverride.Condition.ALWAYS));
+                    InstanceKey listed = found == null ? key : found.effective().key();
+                    InstanceOverride meant = writtenBack.meant(exchange, service, listed, found, given);
+                    override(exchange, new SetOverride(service, listed, meant, SetOverride.Condition.ALWAYS));
                 });
     }
 
@@ -219,12 +221,11 @@ final class InstanceCalls {
                 hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
                 reader.weight(parameters),
                 reader.metadata(parameters));
-        search.find(
-                exchange,
-                service,
-                instance -> override(
-                        exchange,
-                        new SetOverride(service, instance.key(), patch, SetOverride.Condition.INSTANCE_REGISTERED)));
+        search.find(exchange, service, found -> {
+            InstanceKey key = found.effective().key();
+            InstanceOverride meant = writtenBack.meant(exchange, service, key, found, patch);
+            override(exchange, new SetOverride(service, key, meant, SetOverride.Condition.INSTANCE_REGISTERED));
+        });
     }
 
     private void override(Exchange exchange, SetOverride command) {
@@ -238,7 +239,7 @@ final class InstanceCalls {
         search.find(
                 exchange,
                 service,
-                instance -> exchange.data(detail(exchange.api() == NacosApi.VERSION_1, service, instance)));
+                found -> exchange.data(detail(exchange.api() == NacosApi.VERSION_1, service, found.effective())));
     }
 
     private static ObjectNode detail(boolean isVersion1, ServiceName service, Instance instance) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
-import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
@@ -34,9 +33,9 @@ final class InstanceSearch {
      * Finds the instance of the parameters {@code ip}, {@code port} and, if it is given, {@code clusterName}, whichever
      * client has registered it. If it is not registered, the request fails with an error that names it.
      *
-     * @param then receives the instance with its overrides, disabled or not
+     * @param then receives its newest registration, disabled or not
      */
-    void find(Exchange exchange, ServiceName service, Consumer<Instance> then) {
+    void find(Exchange exchange, ServiceName service, Consumer<ClaimView> then) {
         Parameters parameters = exchange.parameters();
         InstanceKey key = meantByOperator(exchange, service, reader.key(parameters));
         boolean hasCluster = reader.hasCluster(parameters);
@@ -47,7 +46,7 @@ final class InstanceSearch {
                     if (found == null) {
                         throw notRegistered(service, key, hasCluster);
                     }
-                    then.accept(found.effective());
+                    then.accept(found);
                 });
     }
 

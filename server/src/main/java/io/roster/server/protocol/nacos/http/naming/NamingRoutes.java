@@ -19,6 +19,7 @@ import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
+import io.roster.server.durable.DurableDrains;
 import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosRoutes;
@@ -61,6 +62,7 @@ public final class NamingRoutes implements NacosRoutes {
             ClientManager clients,
             StartupGrace startupGrace,
             Deregistrations deregistrations,
+            DurableDrains drains,
             QueryCounts queries,
             ServiceOperations serviceOperations,
             ClientOperations clientOperations,
@@ -72,9 +74,10 @@ public final class NamingRoutes implements NacosRoutes {
             NacosServerCalls server) {
         RegisteredSpellings spellings = new RegisteredSpellings(registry, clients);
         InstanceSearch search = new InstanceSearch(registry, reader);
+        WrittenBackValues writtenBack = new WrittenBackValues(groups, registry, drains);
         this.groups = groups;
-        this.instances =
-                new InstanceCalls(registry, commands, clients, spellings, deregistrations, reader, kinds, search);
+        this.instances = new InstanceCalls(
+                registry, commands, clients, spellings, deregistrations, reader, kinds, search, writtenBack);
         this.lists = new ListCalls(
                 registry, access, clients, startupGrace, registry.clock().rising(), queries, reader, switches, udp);
         this.heartbeats =

@@ -90,7 +90,8 @@ final class StatusCalls {
             throw HttpError.missing("healthy");
         }
         boolean isHealthy = parameters.flag("healthy", "valid", true);
-        search.find(exchange, service, instance -> {
+        search.find(exchange, service, found -> {
+            Instance instance = found.effective();
             if (!instance.isPersistent() || healthOperations.isChecked(service, instance)) {
                 throw NacosError.badRequest(
                         ErrorCode.STILL_CHECKED,
