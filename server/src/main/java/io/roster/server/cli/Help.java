@@ -40,8 +40,8 @@ final class Help {
           hash-password, new-token        create entries for the users file
           completion, version, help       completion for bash, zsh or fish; the version; this help
         Aliases: services (service list), move (migrate), rehearse stop (drain --dry-run).
-        Options: --server ADDRESS, --tls, --ca FILE, --user NAME, --token-file FILE, -o json (or --json),
-        -n NAMESPACE, -g GROUP. As variables: ROSTER_SERVER, ROSTER_JSON, ROSTER_NAMESPACE and so on.
+        Options: --server ADDRESS, --tls, --ca FILE, --cert FILE, --key FILE, --user NAME, -n NAMESPACE,
+        -g GROUP, --token-file FILE, -o json (or --json). As variables: ROSTER_SERVER, ROSTER_CA and so on.
         """;
 
     private static final int WIDTH = 100;

@@ -166,8 +166,8 @@ final class AccessCommands {
     }
 
     @Command(
-            description = "Saves the server address, --ca and the login token for later commands. The password is not"
-                    + " saved.")
+            description = "Saves the server address, the paths of --ca, --cert and --key, and the login token for later"
+                    + " commands. The password is not saved.")
     static final class Login extends ServerCommand {
         @Option(
                 names = "--sso",

@@ -41,8 +41,17 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class ClientCommands {
 
     /** The options that have a variable, such as ROSTER_TOKEN_FILE. They may also stand before the command. */
-    public static final List<String> COMMON_OPTIONS =
-            List.of("--server", "--tls", "--ca", "--token-file", "--user", "--json", "--namespace", "--group");
+    public static final List<String> COMMON_OPTIONS = List.of(
+            "--server",
+            "--tls",
+            "--ca",
+            "--cert",
+            "--key",
+            "--token-file",
+            "--user",
+            "--json",
+            "--namespace",
+            "--group");
 
     private static final List<String> FLAGS = List.of("--tls", "--json", "-ojson");
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -29,12 +30,18 @@ record PemFile(String setting, Path path) {
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
     private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN (\\w+ PRIVATE KEY)-----");
+    private static final Pattern NO_CERTIFICATE =
+            Pattern.compile("(?s)-----BEGIN ([A-Z ]*(?:PRIVATE KEY|PARAMETERS))-----.*?-----END \\1-----\\s*");
+    private static final byte[] CHALLENGE = {1, 2, 3, 4, 5, 6, 7, 8};
     private static final String CERTIFICATES = "certificates in PEM";
     private static final String PRIVATE_KEY = "a private key in PEM, unencrypted PKCS #8";
 
-    /** Reads the certificates of the file; at least one. */
+    /** Reads the certificates of the file; at least one. The file may also hold their key. */
     List<X509Certificate> certificates() throws UnusableFileException {
-        byte[] pem = bytes(CERTIFICATES);
+        byte[] pem = NO_CERTIFICATE
+                .matcher(new String(bytes(CERTIFICATES), StandardCharsets.ISO_8859_1))
+                .replaceAll("")
+                .getBytes(StandardCharsets.ISO_8859_1);
         List<X509Certificate> certificates;
         try {
             certificates =
@@ -50,8 +57,16 @@ record PemFile(String setting, Path path) {
         return certificates;
     }
 
-    /** Reads the private key of the file. */
-    PrivateKey privateKey() throws UnusableFileException {
+    /** Reads the private key of the file, which must belong to a certificate. */
+    PrivateKey privateKeyOf(X509Certificate certificate, Path certificateFile) throws UnusableFileException {
+        PrivateKey key = privateKey();
+        if (!match(certificate, key)) {
+            throw unusable("does not match the certificate", "the key of " + certificateFile);
+        }
+        return key;
+    }
+
+    private PrivateKey privateKey() throws UnusableFileException {
         String pem = new String(bytes(PRIVATE_KEY), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(pem);
         if (!key.find()) {
@@ -76,6 +91,26 @@ record PemFile(String setting, Path path) {
             }
         }
         throw unusable("contains an unreadable private key", PRIVATE_KEY + ", RSA, EC or EdDSA");
+    }
+
+    private static boolean match(X509Certificate certificate, PrivateKey key) {
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> "EdDSA";
+        };
+        try {
+            Signature signing = Signature.getInstance(algorithm);
+            signing.initSign(key);
+            signing.update(CHALLENGE);
+            byte[] signed = signing.sign();
+            Signature verifying = Signature.getInstance(algorithm);
+            verifying.initVerify(certificate.getPublicKey());
+            verifying.update(CHALLENGE);
+            return verifying.verify(signed);
+        } catch (GeneralSecurityException differentAlgorithms) {
+            return false;
+        }
     }
 
     private byte[] bytes(String expected) throws UnusableFileException {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
@@ -29,7 +28,6 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
 
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
-    private static final byte[] CHALLENGE = {1, 2, 3, 4, 5, 6, 7, 8};
     private static final char[] NO_PASSWORD = {};
 
     /**
@@ -39,11 +37,8 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
      */
     static ServerCertificate read(PemFile certificateFile, PemFile keyFile, String alias) throws UnusableFileException {
         List<X509Certificate> chain = certificateFile.certificates();
-        PrivateKey key = keyFile.privateKey();
         X509Certificate certificate = chain.get(0);
-        if (!match(certificate, key)) {
-            throw keyFile.unusable("does not match the certificate", "the key of " + certificateFile.path());
-        }
+        PrivateKey key = keyFile.privateKeyOf(certificate, certificateFile.path());
         try {
             ServerCertificate read =
                     new ServerCertificate(certificateFile.path(), certificate, alias, keyManager(alias, chain, key));
@@ -68,26 +63,6 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
         } catch (CertificateNotYetValidException early) {
             return "tls-cert: " + file + " is not valid before "
                     + certificate.getNotBefore().toInstant();
-        }
-    }
-
-    private static boolean match(X509Certificate certificate, PrivateKey key) {
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> "EdDSA";
-        };
-        try {
-            Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(key);
-            signing.update(CHALLENGE);
-            byte[] signed = signing.sign();
-            Signature verifying = Signature.getInstance(algorithm);
-            verifying.initVerify(certificate.getPublicKey());
-            verifying.update(CHALLENGE);
-            return verifying.verify(signed);
-        } catch (GeneralSecurityException differentAlgorithms) {
-            return false;
         }
     }
 

@@ -19,7 +19,7 @@ final class OptionWalk {
 
     /** They apply before a command runs, so they are not paired with its own options. */
     private static final List<String> CONNECTING =
-            List.of("--server", "--tls", "--ca", "--token-file", "--user", "--help");
+            List.of("--server", "--tls", "--ca", "--cert", "--key", "--token-file", "--user", "--help");
 
     private static final List<String> JSON = List.of("--json", "--output");
 

@@ -169,6 +169,8 @@ class OptionsTest {
         assertThat(names().stream()
                         .flatMap(name -> ClientCommands.parser(name).getCommandSpec().options().stream()
                                 .map(option -> name + ' ' + option.longestName()))
+                        // These two work only together, and ClientCertificateTest covers them.
+                        .filter(each -> !each.matches(".* --(cert|key)"))
                         .filter(each -> !accepted.contains(each)))
                 .as("options that need a form, or an entry in VALUES")
                 .isEmpty();

@@ -173,7 +173,7 @@ public final class Connection implements AutoCloseable {
         if (grpc == null) {
             grpc = address.overGrpc();
         }
-        return ClientInterceptors.intercept(grpc, new ProxiedCalls(address.path(), probe));
+        return ClientInterceptors.intercept(grpc, new ProxiedCalls(address.path(), probe, address.keys()));
     }
 
     private Channel authenticated(Channel channel) {

@@ -34,6 +34,18 @@ public final class ConnectionOptions {
     private @Nullable Path authorities;
 
     @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "Connect with mutual TLS, and present the certificate chain in this file (PEM). Needs --key.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "The private key for --cert (PEM, unencrypted PKCS #8).")
+    private @Nullable Path key;
+
+    @Option(
             names = "--token-file",
             paramLabel = "FILE",
             description =
@@ -53,6 +65,9 @@ public final class ConnectionOptions {
     /** A command that reconnects cannot read a pipe again. */
     private @Nullable TokenFile knownToken;
 
+    /** Those of the options, or of the saved login once its server is among the addresses. */
+    private @Nullable CertificateFiles knownCertificate;
+
     /** The servers for an error message, once {@link #open} has accepted them. */
     String address() {
         return addresses().map(ServerAddress::shown).collect(Collectors.joining(","));
@@ -68,6 +83,10 @@ public final class ConnectionOptions {
 
     /** Connects, and logs in if there is a user. */
     public Connection open() throws IOException {
+        if ((certificate == null) != (key == null)) {
+            throw new CommandException(
+                    "--cert and --key work only together. Give both, or ROSTER_CERT and ROSTER_KEY.");
+        }
         SavedLogin saved = SavedLogin.read();
         if (server.isBlank()) {
             server = saved.server();
@@ -91,10 +110,27 @@ public final class ConnectionOptions {
     }
 
     private ServerAddress address(String text, SavedLogin saved) {
-        ServerAddress given = ServerAddress.of(text, isEncrypted, authorities);
-        return authorities == null && hasTlsOf(saved, given)
-                ? ServerAddress.of(text, true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()))
-                : given;
+        ServerAddress address = ServerAddress.of(text, isEncrypted || certificate != null, authorities);
+        if (authorities == null && hasTlsOf(saved, address)) {
+            address = ServerAddress.of(text, true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()));
+        }
+        CertificateFiles files = certificateFor(address, saved);
+        return files == null ? address : address.presenting(files.current());
+    }
+
+    /** No other server gets the saved certificate. */
+    private @Nullable CertificateFiles certificateFor(ServerAddress address, SavedLogin saved) {
+        if (certificate != null && key != null) {
+            return known(certificate, key);
+        }
+        return hasTlsOf(saved, address) && !saved.certificate().isEmpty()
+                ? known(Path.of(saved.certificate()), Path.of(saved.key()))
+                : null;
+    }
+
+    private CertificateFiles known(Path certificateFile, Path keyFile) {
+        knownCertificate = knownCertificate == null ? new CertificateFiles(certificateFile, keyFile) : knownCertificate;
+        return knownCertificate;
     }
 
     /** All sub-paths of a port have the same certificate. */
@@ -111,8 +147,17 @@ public final class ConnectionOptions {
         SavedLogin before = SavedLogin.read();
         String url = url(connection.address());
         String kept = hasTlsOf(before, connection.address()) ? before.authorities() : "";
+        CertificateFiles files = certificateFor(connection.address(), before);
+        if (files != null && !files.canBeReadAgain()) {
+            throw new CommandException(
+                    "The login was not saved: later commands cannot read --cert and --key from a pipe. Give files.");
+        }
         return new SavedLogin(
-                url, authorities == null ? kept : authorities.toAbsolutePath().toString(), connection.token());
+                url,
+                authorities == null ? kept : authorities.toAbsolutePath().toString(),
+                files == null ? "" : files.certificate().toAbsolutePath().toString(),
+                files == null ? "" : files.key().toAbsolutePath().toString(),
+                connection.token());
     }
 
     private static String password(String user) throws IOException {

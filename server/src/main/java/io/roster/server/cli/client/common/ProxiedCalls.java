@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param probe see {@link HttpChannel#probe}
  */
-record ProxiedCalls(String path, @Nullable Status probe) implements ClientInterceptor {
+record ProxiedCalls(String path, @Nullable Status probe, ClientKeys keys) implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -57,6 +57,10 @@ record ProxiedCalls(String path, @Nullable Status probe) implements ClientInterc
         boolean isFromTransport =
                 status.getCause() != null || text.matches("(HTTP status code|Network closed|Failed ALPN|RST_STREAM).*");
         boolean hasWrongPath = text.matches("Method not found: .*/roster\\.v1\\..*");
+        String advice = keys.advice();
+        if (probe == null && isFromTransport && advice != null) {
+            return Status.UNAVAILABLE.withCause(new IOException(advice));
+        }
         if (probe == null || !(isFromTransport || hasWrongPath)) {
             return status;
         }

@@ -18,8 +18,10 @@ import java.util.Properties;
  *
  * @param server a URL
  * @param authorities the file with the certificates to trust
+ * @param certificate the file of {@code --cert}
+ * @param key the file of {@code --key}
  */
-public record SavedLogin(String server, String authorities, String token) {
+public record SavedLogin(String server, String authorities, String certificate, String key, String token) {
 
     public static Path file() {
         String folder = Objects.requireNonNullElse(System.getenv("XDG_CONFIG_HOME"), "");
@@ -38,13 +40,17 @@ public record SavedLogin(String server, String authorities, String token) {
                     file() + " cannot be read (expected: a new one; run roster logout and roster login)");
         }
         return new SavedLogin(
-                saved.getProperty("server", ""), saved.getProperty("ca", ""), saved.getProperty("token", ""));
+                saved.getProperty("server", ""),
+                saved.getProperty("ca", ""),
+                saved.getProperty("cert", ""),
+                saved.getProperty("key", ""),
+                saved.getProperty("token", ""));
     }
 
     /** Only its owner can read the file. */
     public void save() throws IOException {
         Properties saved = new Properties();
-        saved.putAll(Map.of("server", server, "ca", authorities, "token", token));
+        saved.putAll(Map.of("server", server, "ca", authorities, "cert", certificate, "key", key, "token", token));
         StringWriter text = new StringWriter();
         saved.store(text, "Written by roster login");
         PrivateFiles.createDirectories(Objects.requireNonNull(file().getParent()));

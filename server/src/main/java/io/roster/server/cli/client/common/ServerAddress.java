@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.security.files.SettingFiles;
+import io.roster.server.security.tls.ClientCertificate;
 import io.roster.server.text.Endpoint;
 import io.roster.server.text.Text;
 import java.io.ByteArrayInputStream;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +38,10 @@ import org.jspecify.annotations.Nullable;
  * @param hostPort the main port or the gRPC port
  * @param path the sub-path behind a proxy, such as {@code /registry}; else empty
  * @param trust null for plain text
+ * @param keys what the command presents if the server asks for a certificate
  */
 public record ServerAddress(
-        String hostPort, String path, @Nullable TrustManagerFactory trust) {
+        String hostPort, String path, @Nullable TrustManagerFactory trust, ClientKeys keys) {
 
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("", 8848, "dns", 8848, "http", 8848, "https", 443);
 
@@ -62,7 +65,13 @@ public record ServerAddress(
         return new ServerAddress(
                 Text.address(typed.host(), typed.portOr(defaultPort)),
                 path.group(1),
-                isHttps || isEncrypted || authorities != null ? trust(authorities) : null);
+                isHttps || isEncrypted || authorities != null ? trust(authorities) : null,
+                new ClientKeys(null));
+    }
+
+    /** The same address for mutual TLS. */
+    ServerAddress presenting(ClientCertificate certificate) {
+        return new ServerAddress(hostPort, path, trust, new ClientKeys(certificate));
     }
 
     private static TrustManagerFactory trust(@Nullable Path authorities) {
@@ -103,7 +112,7 @@ public record ServerAddress(
     /** Where the server may be: {@code /nacos} is usually the path of its Nacos API, but a proxy may forward no other. */
     List<ServerAddress> candidates() {
         return path.endsWith(NACOS_PATH)
-                ? List.of(new ServerAddress(hostPort, path.substring(0, path.lastIndexOf('/')), trust), this)
+                ? List.of(new ServerAddress(hostPort, path.substring(0, path.lastIndexOf('/')), trust, keys), this)
                 : List.of(this);
     }
 
@@ -113,7 +122,7 @@ public record ServerAddress(
         }
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
+            tls.init(new KeyManager[] {keys}, trust.getTrustManagers(), null);
             return new HttpChannel(hostPort + path, tls.getSocketFactory());
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JDK has TLS", impossible);
@@ -132,6 +141,7 @@ public record ServerAddress(
                             ? channel.usePlaintext()
                             : channel.sslContext(GrpcSslContexts.forClient()
                                     .trustManager(trust)
+                                    .keyManager(keys)
                                     .build()))
                     .build();
         } catch (IOException | IllegalArgumentException unusable) {
