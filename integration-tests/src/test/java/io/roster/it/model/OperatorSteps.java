@@ -41,7 +41,12 @@ final class OperatorSteps {
                         "instance",
                         Requests.parameters(provider, requests.eitherIp(provider)) + "&enabled=" + enabled + "&weight="
                                 + weight);
-                patch(provider, new Values(enabled, weight, true));
+                // What a drain sets counts as written back.
+                boolean repeatsEnabled = !enabled && oracle.isHiddenByDrain(provider);
+                boolean repeatsWeight = weight == 0
+                        && oracle.drained.stream()
+                                .anyMatch(each -> each.provider().equals(provider) && each.keepsListed());
+                patch(provider, new Values(repeatsEnabled ? null : enabled, repeatsWeight ? null : weight, true));
             }
         }
     }

@@ -180,8 +180,12 @@ final class Oracle {
         return Objects.requireNonNullElse(
                         overrides.getOrDefault(provider, Values.NONE).enabled(),
                         registration(provider).enabled())
-                && drained.stream().noneMatch(each -> each.provider().equals(provider) && !each.keepsListed())
-                && held.stream().noneMatch(each -> matches(each, provider));
+                && !isHiddenByDrain(provider);
+    }
+
+    boolean isHiddenByDrain(Provider provider) {
+        return drained.stream().anyMatch(each -> each.provider().equals(provider) && !each.keepsListed())
+                || held.stream().anyMatch(each -> matches(each, provider));
     }
 
     private int weight(Provider provider) {
