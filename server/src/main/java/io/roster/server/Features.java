@@ -107,7 +107,9 @@ final class Features {
         add(parts.configs.secretCalls);
         add(operator.backups(data.durable()));
         add(migration);
-        addIf(Setting.CONSOLE, () -> operator.console(config.contextPath()));
+        addIf(
+                Setting.CONSOLE,
+                () -> operator.console(config.contextPath(), config.isOn(Setting.API_BELOW_CONTEXT_PATH)));
         // Before the native protocol, which waits while its clients leave.
         addIf(Setting.NACOS, () -> nacos(operator.metrics()));
         add(nativeProtocol());

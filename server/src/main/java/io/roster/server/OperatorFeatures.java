@@ -171,13 +171,14 @@ public final class OperatorFeatures {
         return new Backups(access, usages, members.readIndex(), durable, workers);
     }
 
-    Feature console(String nacosPath) {
+    Feature console(String nacosPath, boolean isBelowNacosPath) {
         return new Console(
                 access,
                 registry,
                 members,
                 parts.server,
                 nacosPath,
+                isBelowNacosPath,
                 fanouts.all().get(0).loop());
     }
 

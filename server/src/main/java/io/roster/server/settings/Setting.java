@@ -361,6 +361,12 @@ public enum Setting {
             "/nacos",
             ValueType.text("PATH", "/ or a path such as /nacos"),
             "Path prefix of the Nacos HTTP APIs on the main port. /: no prefix."),
+    API_BELOW_CONTEXT_PATH(
+            Group.HTTP,
+            "true",
+            ValueType.BOOLEAN,
+            "Serve the web console and Roster's own HTTP API below context-path too, for a proxy that forwards "
+                    + "only that path. Has no effect without the console."),
     CORS_ORIGINS(
             Group.HTTP,
             "",

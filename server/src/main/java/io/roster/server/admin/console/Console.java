@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.console;
 
+import com.google.common.base.CharMatcher;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.cluster.member.Members;
@@ -39,10 +40,12 @@ public final class Console implements Feature {
     private final Members members;
     private final ServerInfo server;
     private final String nacosPath;
+    private final boolean isBelowNacosPath;
     private final LiveEvents events;
 
     /**
      * @param nacosPath the path of Nacos's console, which leads to this one
+     * @param isBelowNacosPath whether the console and its API are served below that path too
      * @param loop runs the timers of the live events
      */
     public Console(
@@ -51,12 +54,14 @@ public final class Console implements Feature {
             Members members,
             ServerInfo server,
             String nacosPath,
+            boolean isBelowNacosPath,
             EventLoop loop) {
         this.access = access;
         this.registry = registry;
         this.members = members;
         this.server = server;
         this.nacosPath = nacosPath;
+        this.isBelowNacosPath = isBelowNacosPath;
         this.events = new LiveEvents(registry, loop);
         access.onChange(events::endAll);
     }
@@ -64,15 +69,8 @@ public final class Console implements Feature {
     @Override
     public void addRoutes(Router router) {
         PlainApi api = PlainApi.INSTANCE;
-        for (String path : List.of("/", "/ui", nacosPath + '/', nacosPath + "/ui", nacosPath + "/index.html")) {
-            router.add("GET", path, api, Permission.NONE, exchange -> redirect(exchange, "ui/"));
-        }
-        if (!nacosPath.isEmpty()) {
-            String home = '.' + nacosPath.substring(nacosPath.lastIndexOf('/')) + HOME;
-            router.add("GET", nacosPath, api, Permission.NONE, exchange -> redirect(exchange, home));
-            // A proxy that was set up for Nacos forwards no other path.
-            router.repeatBelow(nacosPath, List.of(HOME, "/roster.v1.", "/v1/roster/backup", "/health/"));
-        }
+        addRedirects(router, "ui/", "/", "/ui");
+        addNacosPath(router);
         router.add("GET", HOME, api, Permission.NONE, exchange -> files.answer(exchange, "index.html"));
         router.addPrefix(
                 HOME,
@@ -87,10 +85,30 @@ public final class Console implements Feature {
         new SignOnRoutes(access).addTo(router);
     }
 
+    /** The addresses of Nacos's console lead to this one: below the same path, or else at the root. */
+    private void addNacosPath(Router router) {
+        String home =
+                isBelowNacosPath ? "ui/" : "../".repeat(CharMatcher.is('/').countIn(nacosPath)) + "ui/";
+        addRedirects(router, home, nacosPath + '/', nacosPath + "/index.html");
+        if (nacosPath.isEmpty()) {
+            return;
+        }
+        addRedirects(router, '.' + nacosPath.substring(nacosPath.lastIndexOf('/')) + '/' + home, nacosPath);
+        if (isBelowNacosPath) {
+            addRedirects(router, home, nacosPath + "/ui");
+            // A proxy that was set up for Nacos forwards no other path.
+            router.repeatBelow(nacosPath, List.of(HOME, "/roster.v1.", "/v1/roster/backup", "/health/"));
+        }
+    }
+
     /** The location is relative, because a proxy may have removed a sub-path. */
-    private static void redirect(Exchange exchange, String location) {
-        exchange.setHeader("Location", location);
-        exchange.empty(302);
+    private static void addRedirects(Router router, String location, String... paths) {
+        for (String path : paths) {
+            router.add("GET", path, PlainApi.INSTANCE, Permission.NONE, exchange -> {
+                exchange.setHeader("Location", location);
+                exchange.empty(302);
+            });
+        }
     }
 
     private void events(Exchange exchange) {

@@ -73,6 +73,44 @@ class ConsoleTest {
         assertThat(get(home).statusCode()).isEqualTo(200);
     }
 
+    @ParameterizedTest
+    @CsvSource({"/nacos, true", "/nacos, false", "/a/b, false"})
+    void theApiBelowTheContextPathHasItsOwnSwitch(String base, boolean isOn) throws Exception {
+        try (RosterServer other = RosterServer.builder()
+                .port(0)
+                .set(Setting.SHUTDOWN_GRACE, 0)
+                .set(Setting.CONTEXT_PATH, base)
+                .set(Setting.API_BELOW_CONTEXT_PATH, isOn)
+                .start()) {
+            URI root = URI.create("http://127.0.0.1:" + other.port());
+            for (String path : List.of(
+                    "/ui/", "/ui/session", "/health/live", "/roster.v1.Operator/GetServer", "/v1/roster/backup")) {
+                assertThat(call(root.resolve(path)).statusCode()).as(path).isNotEqualTo(404);
+                assertThat(call(root.resolve(base + path)).statusCode() != 404)
+                        .as(path)
+                        .isEqualTo(isOn);
+            }
+            assertThat(call(root.resolve(base + "/v3/admin/core/state")).statusCode())
+                    .isEqualTo(200);
+            for (String path : List.of(base, base + '/', base + "/index.html")) {
+                String location = call(root.resolve(path))
+                        .headers()
+                        .firstValue("Location")
+                        .orElseThrow();
+                assertThat(URI.create("/registry" + path).resolve(location))
+                        .hasPath("/registry" + (isOn ? base : "") + "/ui/");
+            }
+        }
+    }
+
+    private HttpResponse<Void> call(URI uri) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+        if (uri.getPath().contains("/roster.v1.")) {
+            request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString("{}"));
+        }
+        return client.send(request.build(), BodyHandlers.discarding());
+    }
+
     @Test
     void everyFileThatAPageNamesIsServedAndTheWholeIsSmall() throws Exception {
         Set<String> names = new TreeSet<>(Set.of(""));
