@@ -5,7 +5,7 @@ package io.roster.server.config;
 /**
  * Who has made a change, when and why.
  *
- * @param author the name of the user or token; empty without authentication
+ * @param author the name of the user or token; without authentication, the name that a Nacos request gives, or empty
  * @param address where the request came from
  * @param message why, in the words of the author; may be empty
  * @param atMs milliseconds since 1970

@@ -101,7 +101,8 @@ public final class ServerConfig {
         return new Budget(
                 "bytes of attributes, rules and history of configurations",
                 heldBytes(),
-                values.share(Setting.PRINCIPAL_SHARE),
+                // Without users, an author is only a name that a request gives.
+                values.text(Setting.USERS).isEmpty() ? 1 : values.share(Setting.PRINCIPAL_SHARE),
                 "shorten them, lower config-history-versions, or raise max-held-bytes");
     }
 

@@ -53,6 +53,12 @@ public final class ConfigPublisher {
         return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, members.wallClockMs());
     }
 
+    /** The same for a request that names its author, as in Nacos. The name counts only if authentication is off. */
+    public ConfigChange changeBy(Caller caller, String namedAuthor) {
+        ConfigChange change = change(caller, "");
+        return access.isOn() ? change : new ConfigChange(Text.shown(namedAuthor), change.address(), "", change.atMs());
+    }
+
     /** A removal as in Nacos: of one version only. */
     public ConfigCommand removalOfOne(ConfigKey key, String gray, ConfigChange change) {
         ConfigEntry entry = store.configs().find(key);

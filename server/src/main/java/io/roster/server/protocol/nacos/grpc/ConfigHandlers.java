@@ -207,7 +207,7 @@ public final class ConfigHandlers {
                 content,
                 attributes,
                 new ConfigCommand.Condition(null, body.casMd5.isEmpty() ? null : body.casMd5),
-                publisher.change(request.caller(), ""));
+                publisher.changeBy(request.caller(), body.additions.getOrDefault("src_user", "")));
         syntaxLog.check(command);
         answer(request, publisher.execute(permit, command));
     }

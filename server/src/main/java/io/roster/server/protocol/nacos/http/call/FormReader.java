@@ -13,6 +13,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.ConfigNames;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
+import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
@@ -240,13 +241,18 @@ public final class FormReader {
     }
 
     /** The configuration that a request names; the parameters have other names in each version of the API. */
-    public ConfigKey configKey(Parameters parameters) {
-
+    public ConfigKey configKey(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
         String group = configGroup(parameters);
         if (group.isEmpty()) {
-            throw HttpError.missing(parameters.has("groupName") ? "groupName" : "group");
+            throw HttpError.missing(exchange.path().contains("/v3/") ? "groupName" : "group");
         }
         return ConfigNames.key(decoder, namespace(parameters), group, parameters.required("dataId"));
+    }
+
+    /** The author that a request names for its change; empty if it names none. */
+    public static String namedAuthor(Parameters parameters) {
+        return parameters.text("srcUser", parameters.text("src_user", ""));
     }
 
     /** The group of configurations; empty if none is named. */

@@ -100,7 +100,7 @@ final class ConfigAdminCalls {
                     entry.history().get(entry.history().size() - 1).change().atMs());
             json.writeNumberField("modifyTime", version.change().atMs());
             json.writeStringField("grayName", gray == null ? null : gray.name());
-            json.writeStringField("grayRule", gray == null ? null : rule(gray.rule()));
+            json.writeStringField("grayRule", gray == null ? null : GrayRuleForm.write(gray.rule()));
             if (gray != null && gray.rule().kind() == GrayRule.Kind.ADDRESS) {
                 json.writeStringField("betaIps", gray.rule().expression());
             }
@@ -113,15 +113,6 @@ final class ConfigAdminCalls {
         json.writeStringField("groupName", key.group());
         json.writeStringField("tenant", key.namespace());
         json.writeStringField("namespaceId", key.namespace());
-    }
-
-    /** Some fields contain JSON as a text. */
-    private static String rule(GrayRule rule) {
-        return object().put("type", rule.kind() == GrayRule.Kind.ADDRESS ? "beta" : "tag")
-                .put("version", "1.0.0")
-                .put("expr", rule.expression())
-                .put("priority", rule.priority())
-                .toString();
     }
 
     /** One configuration with its content. Version 1 answers with an empty body if there is none. */
@@ -168,6 +159,17 @@ final class ConfigAdminCalls {
         } else {
             throw NacosError.notFound("Config is not in beta.");
         }
+    }
+
+    /** A gray version by its name. */
+    void gray(Exchange exchange) {
+        ConfigEntry entry = find(exchange);
+        String name = exchange.parameters().required(GrayRuleForm.NAME);
+        GrayVersion gray = entry == null ? null : entry.shownGray(name);
+        if (entry == null || gray == null) {
+            throw NacosError.notFound("Config gray version not found.");
+        }
+        withContent(exchange, entry, gray.version(), exchange::data);
     }
 
     private void withContent(
@@ -377,6 +379,6 @@ final class ConfigAdminCalls {
     }
 
     private @Nullable ConfigEntry find(Exchange exchange) {
-        return permissions.find(exchange.caller(), reader.configKey(exchange.parameters()), exchange.action());
+        return permissions.find(exchange.caller(), reader.configKey(exchange), exchange.action());
     }
 }

@@ -49,8 +49,7 @@ final class ConfigListenerCalls {
     /** The addresses of the clients of all servers that listen to a configuration, with the MD5 of what they have. */
     void ofConfig(Exchange exchange) {
         exchange.answerWhen(
-                clusterListeners.listening(
-                        exchange.caller(), reader.configKey(exchange.parameters()), exchange.action()),
+                clusterListeners.listening(exchange.caller(), reader.configKey(exchange), exchange.action()),
                 answers -> {
                     Map<String, String> digests = new TreeMap<>();
                     received(exchange, answers)
@@ -76,7 +75,7 @@ final class ConfigListenerCalls {
                 clusterListeners.reports(
                         exchange.caller(),
                         address,
-                        exchange.parameters().find("dataId") == null ? null : reader.configKey(exchange.parameters()),
+                        exchange.parameters().find("dataId") == null ? null : reader.configKey(exchange),
                         isWholeCluster,
                         exchange.action()),
                 answers -> {

@@ -111,6 +111,7 @@ public final class ConfigRoutes implements NacosRoutes {
                 .get("/config/list", READ_ANY, configAdmin::list)
                 .get("/history/configs", READ_ANY, configAdmin::ofNamespace)
                 .get("/config/beta", READ_ANY, configAdmin::beta)
+                .get("/config/gray", READ_ANY, configAdmin::gray)
                 .get("/history/list", READ_ANY, configAdmin::history)
                 .get("/history", READ_ANY, configAdmin::historyDetail)
                 .get("/history/previous", READ_ANY, configAdmin::historyDetail)
@@ -121,6 +122,8 @@ public final class ConfigRoutes implements NacosRoutes {
                 .post("/config/import", WRITE, configTransfers::importAll)
                 .post("/config/clone", WRITE, configTransfers::copy)
                 .post("/capacity", OPERATE_ALL, configServer::changeCapacity)
+                .post("/config/gray", WRITE, config::publishGray)
+                .delete("/config/gray", WRITE, config::removeGray)
                 .delete("/config/beta", WRITE, config::removeBeta);
         groups.below(router, contextPath + "/v3/client/cs", NacosApi.WRAPPED)
                 .get("/config", READ_ANY, config::getOfClient);

@@ -15,6 +15,7 @@ import io.roster.server.admin.configs.SyntaxLog;
 import io.roster.server.admin.rollout.StartingClients;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +138,7 @@ final class NacosConfigCalls {
 
     /** Continues with the version for the caller. With the parameter tag only the version of this tag. */
     private void resolve(Exchange exchange, Consumer<ResolvedConfig> next) {
-        ConfigKey key = reader.configKey(exchange.parameters());
+        ConfigKey key = reader.configKey(exchange);
         permissions.authorize(exchange.caller(), Role.READ, key, exchange.action());
         String tag = exchange.parameters().find("tag");
         if (tag != null) {
@@ -214,7 +216,7 @@ final class NacosConfigCalls {
     /** Whether a request of version 1 only reads a configuration that its user listens to. */
     boolean isReadOfListener(Exchange exchange) {
         return OF_PLAIN_READ.containsAll(exchange.parameters().values().keySet())
-                && access.polled().has(exchange.caller(), subscription(reader.configKey(exchange.parameters())));
+                && access.polled().has(exchange.caller(), subscription(reader.configKey(exchange)));
     }
 
     private static String[] subscription(ConfigKey key) {
@@ -255,7 +257,16 @@ final class NacosConfigCalls {
     }
 
     void publish(Exchange exchange) {
-        ConfigKey key = reader.configKey(exchange.parameters());
+        publish(exchange, parameters -> ConfigNames.gray(header(exchange, "betaIps"), parameters.find("tag")));
+    }
+
+    /** Publishes a gray version with a name and a rule of its own. */
+    void publishGray(Exchange exchange) {
+        publish(exchange, GrayRuleForm::read);
+    }
+
+    private void publish(Exchange exchange, Function<Parameters, ConfigNames.Gray> grayOf) {
+        ConfigKey key = reader.configKey(exchange);
         Permit permit = permissions.authorizeWrite(exchange.caller(), key, exchange.action());
         Parameters parameters = exchange.parameters();
         String text = parameters.values().get("content");
@@ -268,7 +279,7 @@ final class NacosConfigCalls {
                 .values()
                 .getOrDefault("config_tags", parameters.values().get("configTags"));
         ConfigAttributes.Patch attributes = ConfigNames.attributes(parameters::find, tags);
-        ConfigNames.Gray gray = ConfigNames.gray(header(exchange, "betaIps"), parameters.find("tag"));
+        ConfigNames.Gray gray = grayOf.apply(parameters);
         execute(
                 exchange,
                 permit,
@@ -279,7 +290,7 @@ final class NacosConfigCalls {
                         content,
                         attributes,
                         new ConfigCommand.Condition(null, header(exchange, "casMd5")),
-                        publisher.change(exchange.caller(), "")),
+                        change(exchange)),
                 true);
     }
 
@@ -289,22 +300,25 @@ final class NacosConfigCalls {
     }
 
     void remove(Exchange exchange) {
-        ConfigKey key = reader.configKey(exchange.parameters());
+        ConfigKey key = reader.configKey(exchange);
         String tag = exchange.parameters().find("tag");
         remove(exchange, key, tag == null ? "" : ConfigNames.TAG + tag, true);
     }
 
     /** Removes the version for some addresses. */
     void removeBeta(Exchange exchange) {
-        remove(
-                exchange,
-                reader.configKey(exchange.parameters()),
-                GrayRule.BETA,
-                new ErrorCode.Reply(200, "stop beta ok", true));
+        remove(exchange, reader.configKey(exchange), GrayRule.BETA, new ErrorCode.Reply(200, "stop beta ok", true));
+    }
+
+    void removeGray(Exchange exchange) {
+        ConfigKey key = reader.configKey(exchange);
+        // A missing permission is reported before a missing name.
+        permissions.authorize(exchange.caller(), Role.WRITE, key, exchange.action());
+        remove(exchange, key, exchange.parameters().required(GrayRuleForm.NAME), true);
     }
 
     private void remove(Exchange exchange, ConfigKey key, String gray, Object answerOfVersion1) {
-        ConfigCommand command = publisher.removalOfOne(key, gray, publisher.change(exchange.caller(), ""));
+        ConfigCommand command = publisher.removalOfOne(key, gray, change(exchange));
         execute(
                 exchange,
                 permissions.authorizeWrite(exchange.caller(), key, exchange.action()),
@@ -440,5 +454,9 @@ final class NacosConfigCalls {
         } catch (NumberFormatException notANumber) {
             return 0;
         }
+    }
+
+    private ConfigChange change(Exchange exchange) {
+        return publisher.changeBy(exchange.caller(), FormReader.namedAuthor(exchange.parameters()));
     }
 }

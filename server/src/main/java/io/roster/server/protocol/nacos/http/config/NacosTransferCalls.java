@@ -213,12 +213,7 @@ final class NacosTransferCalls {
         Existing existing = existing(exchange.parameters());
         exchange.answerWhen(
                 transfers.publish(
-                        exchange.caller(),
-                        namespace,
-                        content.items(),
-                        existing,
-                        publisher.change(exchange.caller(), ""),
-                        exchange.action()),
+                        exchange.caller(), namespace, content.items(), existing, change(exchange), exchange.action()),
                 done -> answer(exchange, result(done.configurations(), existing, content.leftOut())));
     }
 
@@ -305,13 +300,13 @@ final class NacosTransferCalls {
                 .map(ConfigEntry::key)
                 .toList();
         exchange.answerWhen(
-                transfers.remove(exchange.caller(), keys, publisher.change(exchange.caller(), ""), exchange.action()),
+                transfers.remove(exchange.caller(), keys, change(exchange), exchange.action()),
                 done -> answer(exchange, true));
     }
 
     /** Changes the description and the tags of a configuration, not its content. */
     void describe(Exchange exchange) {
-        ConfigKey key = reader.configKey(exchange.parameters());
+        ConfigKey key = reader.configKey(exchange);
         Permit permit = permissions.authorizeWrite(exchange.caller(), key, exchange.action());
         ConfigEntry entry = permissions.find(exchange.caller(), key, exchange.action());
         ConfigVersion current = entry == null ? null : entry.current();
@@ -326,10 +321,14 @@ final class NacosTransferCalls {
                     default -> null;
                 }));
         var unchanged = new ConfigCommand.Condition(current.revision(), null);
-        ConfigChange change = publisher.change(exchange.caller(), "");
+        ConfigChange change = change(exchange);
         exchange.answerWhen(contentReads.content(current), content -> {
             ConfigCommand command = new ConfigCommand.Publish(key, "", null, content, patch, unchanged, change);
             exchange.answerWhen(publisher.execute(permit, command), revision -> exchange.data(true));
         });
+    }
+
+    private ConfigChange change(Exchange exchange) {
+        return publisher.changeBy(exchange.caller(), FormReader.namedAuthor(exchange.parameters()));
     }
 }

@@ -230,10 +230,12 @@ final class CatalogCalls {
     void instancesBare(Exchange exchange, ServiceName service) {
         checkExists(service);
         String cluster = exchange.parameters().find("clusterName");
+        boolean isHealthyOnly = exchange.parameters().flag("healthyOnly", false);
         exchange.answerWhen(
                 registry.inheritance().claims(service, registry::claims),
                 claims -> exchange.data(hosts(service, claims).stream()
                         .filter(host -> cluster == null || host.cluster().equals(cluster))
+                        .filter(host -> !isHealthyOnly || host.instance().isHealthy())
                         .toList()));
     }
 
