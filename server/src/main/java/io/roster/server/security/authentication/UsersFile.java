@@ -3,13 +3,11 @@
 package io.roster.server.security.authentication;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.hash.Hashing;
 import io.roster.server.security.files.SettingFiles;
@@ -37,7 +35,7 @@ public record UsersFile(Path path) {
     private static final int MAX_BYTES = 16 << 20;
     private static final int MAX_DEPTH = 8;
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
-    private static final String EXPECTED = "JSON with users, tokens and certificates";
+    private static final String EXPECTED = "JSON with users, tokens, certificates, issuers or ldap";
 
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -167,21 +165,14 @@ public record UsersFile(Path path) {
         Content content;
         try {
             content = JSON.readValue(json, Content.class);
-        } catch (UnrecognizedPropertyException unknown) {
-            throw unusable("has the unknown key " + unknown.getPropertyName() + at(unknown), EXPECTED);
         } catch (JsonProcessingException unreadable) {
-            // Jackson's message may quote the file, and so a password that stands in the place of its hash.
-            throw unusable("is not valid JSON of this format" + at(unreadable), EXPECTED);
+            JsonProblem found = JsonProblem.of(unreadable, EXPECTED);
+            throw unusable(found.problem(), found.expected());
         }
         if (content == null) {
             throw unusable("is null", EXPECTED);
         }
         return content;
-    }
-
-    private static String at(JsonProcessingException problem) {
-        JsonLocation location = problem.getLocation();
-        return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
     }
 
     <T> List<T> present(@Nullable List<@Nullable T> entries) throws UnusableFileException {
