@@ -9,6 +9,7 @@ export default {
   AT_MOST_CHARACTERS: '最多 {0} 个字符',
   AT_MOST_BYTES: '最多 {0} 字节',
   TOO_MANY_CHARACTERS: '最多 {0} 个字符，实际为 {1} 个',
+  RAISED_BY: '{0}；可通过服务器设置 {1} 调高',
   METADATA_LENGTH: '所有键和值合计最多 {0}',
   ONE_SHORT_LINE: '单行，最多 {0} 个字符',
   CHARACTERS: '{0} 个字符',

@@ -11,6 +11,7 @@ public enum ErrorText implements Template {
     AT_MOST_BYTES("at most {0} bytes"),
     TOO_MANY_CHARACTERS("at most {0} characters, not {1}"),
     METADATA_LENGTH("at most {0} in all keys and values"),
+    RAISED_BY("{0}; the server's setting {1} allows more"),
     ONE_SHORT_LINE("one line of at most {0} characters"),
     CHARACTERS("{0} characters"),
     BYTES("{0} bytes"),

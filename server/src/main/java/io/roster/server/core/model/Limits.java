@@ -82,6 +82,13 @@ public record Limits(
     /** The longest ip. RFC 1035 allows 253 characters for a host name, Nacos 128; addresses are far shorter. */
     public static final int IP_LENGTH = 128;
 
+    // The settings of the lengths, for errors.
+    public static final String NAMESPACE_SETTING = "--max-namespace-length";
+    public static final String GROUP_SETTING = "--max-group-length";
+    public static final String NAME_SETTING = "--max-name-length";
+    public static final String CLUSTER_SETTING = "--max-cluster-length";
+    public static final String METADATA_SETTING = "--max-metadata-length";
+
     /** Stands for a service name where only the namespace or the group is checked. */
     private static final String ANY_NAME = "any";
 
@@ -102,14 +109,14 @@ public record Limits(
     public ServiceName service(String namespace, String group, String name) {
         String space = namespace.isEmpty() ? ServiceName.DEFAULT_NAMESPACE : namespace;
         String groupName = group.isEmpty() ? ServiceName.DEFAULT_GROUP : group;
-        checkLength("namespace", space, namespaceLength);
+        checkLength("namespace", space, namespaceLength, NAMESPACE_SETTING);
         checkCharacters("namespace", space, "_-");
-        checkLength("group", groupName, groupLength);
+        checkLength("group", groupName, groupLength, GROUP_SETTING);
         checkCharacters("group", groupName, "_-:.");
         if (name.isEmpty()) {
             throw RegistryException.invalid("name", name, "a service name");
         }
-        checkLength("name", name, nameLength);
+        checkLength("name", name, nameLength, NAME_SETTING);
         checkName("name", name);
         if (name.startsWith("@") || name.contains("@@")) {
             throw RegistryException.invalid("name", name, "no @@, and no @ at the beginning");
@@ -124,13 +131,13 @@ public record Limits(
 
     /** A namespace as operators describe it; without a name, its id is the name. */
     public Namespace namespace(String id, String name, String description) {
-        checkLabel("name", name, groupLength);
-        checkLabel("description", description, nameLength);
+        checkLabel("name", name, groupLength, GROUP_SETTING);
+        checkLabel("description", description, nameLength, NAME_SETTING);
         return new Namespace(namespace(id), name.isEmpty() ? id : name, description);
     }
 
-    private static void checkLabel(String field, String value, int most) {
-        checkLength(field, value, most);
+    private static void checkLabel(String field, String value, int most, String setting) {
+        checkLength(field, value, most, setting);
         if (!Text.isValue(value)) {
             throw RegistryException.invalid(field, value, "valid Unicode without control characters");
         }
@@ -146,7 +153,9 @@ public record Limits(
         if (ip.isEmpty()) {
             throw RegistryException.invalid("ip", ip, ErrorText.IP_OR_HOST.of());
         }
-        checkLength("ip", ip, IP_LENGTH);
+        if (ip.length() > IP_LENGTH) {
+            throw RegistryException.invalid("ip", ip, ErrorText.TOO_MANY_CHARACTERS.of(IP_LENGTH, ip.length()));
+        }
         checkName("ip", ip);
         if (port < 0 || port > 65_535) {
             throw RegistryException.invalid("port", port, ErrorText.RANGE.of(0, 65535));
@@ -159,7 +168,7 @@ public record Limits(
         if (cluster.isEmpty()) {
             return InstanceKey.DEFAULT_CLUSTER;
         }
-        checkLength("cluster", cluster, clusterLength);
+        checkLength("cluster", cluster, clusterLength, CLUSTER_SETTING);
         checkCharacters("cluster", cluster, "_-");
         return cluster;
     }
@@ -184,7 +193,9 @@ public record Limits(
         }
         if (length > metadataLength) {
             throw RegistryException.invalid(
-                    "metadata", ErrorText.CHARACTERS.of(length), ErrorText.METADATA_LENGTH.of(metadataLength));
+                    "metadata",
+                    ErrorText.CHARACTERS.of(length),
+                    ErrorText.RAISED_BY.of(ErrorText.METADATA_LENGTH.of(metadataLength), METADATA_SETTING));
         }
         if (invalid != null) {
             throw RegistryException.invalid(
@@ -280,9 +291,12 @@ public record Limits(
         }
     }
 
-    private static void checkLength(String field, String value, int most) {
+    private static void checkLength(String field, String value, int most, String setting) {
         if (value.length() > most) {
-            throw RegistryException.invalid(field, value, ErrorText.TOO_MANY_CHARACTERS.of(most, value.length()));
+            throw RegistryException.invalid(
+                    field,
+                    value,
+                    ErrorText.RAISED_BY.of(ErrorText.TOO_MANY_CHARACTERS.of(most, value.length()), setting));
         }
     }
 

@@ -44,9 +44,9 @@ public record NacosDecoder(Limits limits) {
     public ServiceName service(String namespace, String group, String name) {
         GroupedName grouped = GroupedName.parse(name, group);
         return checked(() -> limits.service(namespace, grouped.group(), grouped.name()), field -> switch (field) {
-            case "namespace" -> illegalText(NAMESPACE, namespace, limits.namespaceLength());
-            case "group" -> illegalText(GROUP, grouped.group(), limits.groupLength());
-            default -> illegalText("serviceName", grouped.name(), limits.nameLength());
+            case "namespace" -> illegalText(NAMESPACE, namespace, limits.namespaceLength(), Limits.NAMESPACE_SETTING);
+            case "group" -> illegalText(GROUP, grouped.group(), limits.groupLength(), Limits.GROUP_SETTING);
+            default -> illegalText("serviceName", grouped.name(), limits.nameLength(), Limits.NAME_SETTING);
         });
     }
 
@@ -54,24 +54,28 @@ public record NacosDecoder(Limits limits) {
     public String namespace(String namespace) {
         return checked(
                 () -> limits.namespace(namespace),
-                field -> illegalText(NAMESPACE, namespace, limits.namespaceLength()));
+                field -> illegalText(NAMESPACE, namespace, limits.namespaceLength(), Limits.NAMESPACE_SETTING));
     }
 
     /** Checks a group; empty means the default one. */
     public String group(String group) {
-        return checked(() -> limits.group(group), field -> illegalText(GROUP, group, limits.groupLength()));
+        return checked(
+                () -> limits.group(group),
+                field -> illegalText(GROUP, group, limits.groupLength(), Limits.GROUP_SETTING));
     }
 
     /** Checks a cluster; empty means the default one. */
     public String cluster(String cluster) {
-        return checked(() -> limits.cluster(cluster), field -> illegalText(CLUSTER, cluster, limits.clusterLength()));
+        return checked(
+                () -> limits.cluster(cluster),
+                field -> illegalText(CLUSTER, cluster, limits.clusterLength(), Limits.CLUSTER_SETTING));
     }
 
     public InstanceKey key(String ip, int port, String cluster) {
         return checked(() -> limits.key(ip, port, cluster), field -> switch (field) {
             case "port" -> outOfRange(field, 0, 65_535);
-            case "cluster" -> illegalText(CLUSTER, cluster, limits.clusterLength());
-            default -> illegalText("ip", ip, Limits.IP_LENGTH);
+            case "cluster" -> illegalText(CLUSTER, cluster, limits.clusterLength(), Limits.CLUSTER_SETTING);
+            default -> illegalText("ip", ip, Limits.IP_LENGTH, "");
         });
     }
 
@@ -129,7 +133,7 @@ public record NacosDecoder(Limits limits) {
                 throw unreadableMetadata(text);
             }
         } else if (text.length() > LETTERS_OF_PAIR * (limits.metadataLength() + 1L)) {
-            throw illegal("metadata", "the param length should not exceed " + limits.metadataLength() + '.');
+            throw metadataTooLong();
         } else {
             for (String pair : text.split(",", 0)) {
                 int split = pair.indexOf('=');
@@ -145,9 +149,13 @@ public record NacosDecoder(Limits limits) {
     private Map<String, String> metadata(Map<String, String> metadata) {
         Map<String, String> valid = checked(
                 () -> limits.metadata(metadata),
-                field -> illegal(field, "the param length should not exceed " + limits.metadataLength() + '.'));
+                field -> field.equals("metadata") ? metadataTooLong() : illegalCharacters(field));
         limits.checkRules(valid);
         return valid;
+    }
+
+    private RegistryException metadataTooLong() {
+        return tooLong("metadata", limits.metadataLength(), Limits.METADATA_SETTING);
     }
 
     private static RegistryException unreadableMetadata(String text) {
@@ -186,10 +194,18 @@ public record NacosDecoder(Limits limits) {
         return illegal(parameter, "the value should be between " + least + " and " + most + '.');
     }
 
-    private static RegistryException illegalText(String parameter, String value, int longest) {
-        return value.length() > longest
-                ? illegal(parameter, "the param length should not exceed " + longest + '.')
-                : illegal(parameter, "illegal characters should not appear in the param.");
+    private static RegistryException illegalText(String parameter, String value, int longest, String setting) {
+        return value.length() > longest ? tooLong(parameter, longest, setting) : illegalCharacters(parameter);
+    }
+
+    /** @param setting follows the text of Nacos; empty if the limit is fixed */
+    private static RegistryException tooLong(String parameter, int longest, String setting) {
+        String cure = setting.isEmpty() ? "" : " The server's setting " + setting + " allows more.";
+        return illegal(parameter, "the param length should not exceed " + longest + '.' + cure);
+    }
+
+    private static RegistryException illegalCharacters(String parameter) {
+        return illegal(parameter, "illegal characters should not appear in the param.");
     }
 
     /**

@@ -98,6 +98,7 @@ class FormReaderTest {
         Parameters parameters = new Parameters(Map.of("serviceName", "a", "namespaceId", "n".repeat(65)));
 
         assertThatThrownBy(() -> reader.service(parameters))
-                .hasMessage("Param 'namespaceId/tenant' is illegal, the param length should not exceed 64.");
+                .hasMessageStartingWith(
+                        "Param 'namespaceId/tenant' is illegal, the param length should not exceed 64.");
     }
 }
