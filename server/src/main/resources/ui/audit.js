@@ -54,6 +54,8 @@ export function Audit() {
   }, 'never');
   /** @type {AuditEvent[]} */
   const events = data?.events ?? [];
+  const empty = epochMs(filter.get('since')) > Date.now()
+    ? t('The start time is in the future. Check the date and the time zone.') : t('No event matches.');
   const field = (/** @type {string} */ name, /** @type {string} */ type) =>
     html`<input type=${type} maxlength="256" defaultValue=${filter.get(name)} onChange=${filter.set(name)} />`;
   return html`<div class="head"><h1>${t('Audit')}</h1><${Scope} namespace=${null} /></div>
@@ -71,7 +73,7 @@ export function Audit() {
         <button type="button" onClick=${reload}>${t('Refresh')}</button>
       </div>
       <${Failure} error=${error ?? incomplete(data)} />
-      ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${t('No event matches.')}
+      ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${empty}
         filter=${false} paged=${Boolean(filter.after || data.nextPageToken)}
         rows=${events.map((event) => ({ ...event, key: event.id }))} />`}
       <${Pages} ...${filter.pages(data?.nextPageToken)} />

@@ -265,6 +265,8 @@ export const chinese = {
   'Left out: the subscribers of lost servers ({0}). If these servers still run, their subscribers may have an older list.':
     '未包含已失联服务器（{0}）上的订阅者。如果这些服务器仍在运行，其订阅者可能仍持有旧列表。',
   'Left out: {0}': '已忽略：{0}',
+  'left out': '忽略',
+  'Of a database, dump only the tables config_info and tenant_info.': '若为数据库，请只转储 config_info 和 tenant_info 表。',
   'Library': '客户端库',
   'Light': '浅色',
   'Lines': '文本行',
@@ -313,6 +315,7 @@ export const chinese = {
   'No changes are known.': '没有已知的变更。',
   'No client subscribes or listens in this namespace.': '没有客户端在此命名空间中订阅或监听。',
   'No event matches.': '没有匹配的记录。',
+  'The start time is in the future. Check the date and the time zone.': '开始时间在将来。请检查日期和时区。',
   'No evictions are suspended.': '没有暂缓的剔除。',
   'No healthy instance': '没有健康实例',
   'No healthy instance will be left in: {0}': '以下服务将没有健康实例：{0}',

@@ -10,7 +10,7 @@ import { Action, Badge, Dialog, Form, Table } from './parts.js';
 import { fromServer, t } from './text.js';
 
 /**
- * @typedef {{key: import('./config-parts.js').ConfigKey, effect: keyof effects, problem?: string, check?: object,
+ * @typedef {{key: import('./config-parts.js').ConfigKey, effect?: keyof effects, problem?: string, check?: object,
  *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
@@ -25,13 +25,13 @@ const effects = {
 };
 
 /** @param {Imported} config */
-const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect);
+const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect ?? '');
 
 /** @type {import('./table.js').Column<{config: Imported}>[]} */
 const columns = [
   [t('Configuration'), ({ config }) => config.key.dataId],
   [t('Group'), ({ config }) => config.key.group],
-  [t('Effect'), ({ config }) => html`${effects[config.effect]}
+  [t('Effect'), ({ config }) => html`${config.effect ? effects[config.effect] : t('left out')}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
   [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
     ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} /></div>`}`],
@@ -80,7 +80,10 @@ export function Import({ onClose, onDone }) {
   const submit = async ({ file, ...fields }) => {
     discard();
     const edit = edits.current;
-    if (file.size > MAX_FILE_BYTES) throw new Error(t('file: {0} bytes (expected: at most 10 MiB)', file.size));
+    if (file.size > MAX_FILE_BYTES) {
+      throw new Error(`${t('file: {0} bytes (expected: at most 10 MiB)', file.size)}. ${
+        t('Of a database, dump only the tables config_info and tenant_info.')}`);
+    }
     const request = { archive: await base64Of(file), ...fields, strict: true };
     const result = await call('Config/Import', { ...request, checkOnly: true });
     if (edit === edits.current) setPreview({ request, result });

@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
+import java.util.function.BooleanSupplier;
 
 /**
  * Rejects the group and the name "." and ".." for a new configuration: Nacos clients and unpacked exports use both as
@@ -26,14 +27,18 @@ public final class NewNames {
 
     /** The same for a configuration that is about to be published. */
     public static void check(ConfigState state, ConfigKey key) {
-        if (!isDots(key.group()) && !isDots(key.dataId())) {
-            return;
-        }
-        ConfigEntry stored = state.find(key);
-        if (stored == null || stored.inForce().isEmpty()) {
-            throw isDots(key.group())
-                    ? RegistryException.invalid("group", key.group(), ErrorText.NOT_DOTS.of())
-                    : RegistryException.invalid("data_id", key.dataId(), ErrorText.NOT_DOTS.of());
+        check(key.group(), key.dataId(), () -> {
+            ConfigEntry stored = state.find(key);
+            return stored != null && !stored.inForce().isEmpty();
+        });
+    }
+
+    /** The same for a caller without the state. */
+    public static void check(String group, String dataId, BooleanSupplier isStored) {
+        if ((isDots(group) || isDots(dataId)) && !isStored.getAsBoolean()) {
+            throw isDots(group)
+                    ? RegistryException.invalid("group", group, ErrorText.NOT_DOTS.of())
+                    : RegistryException.invalid("data_id", dataId, ErrorText.NOT_DOTS.of());
         }
     }
 

@@ -21,6 +21,11 @@ public enum ConfigText implements Template {
     ASSUMED_COLUMNS("the dump names no columns, so they are read in the order of Nacos; an md5 fits that order"),
     ASSUMED_MYSQL("the dump does not show its dialect, so the backslashes in {0} are read as MySQL reads them; for"
             + " PostgreSQL, add the first line SET standard_conforming_strings = on;"),
+    NOT_UTF8("the content is no text in UTF-8; save it as UTF-8"),
+    CANNOT_BE_STORED("archive: nothing is imported, because some entries cannot be stored: {0}. {1}"),
+    CORRECT_THEM("Correct them."),
+    CORRECT_OR_FORCE("Correct them, or force the import to leave them out. A dry run lists all of them."),
+    FORCE_LEAVES_OUT("{0}; forcing the import leaves it out"),
     AND_MORE_CONFIGURATIONS("{0} and {1} more"),
     DATA_KEY_DROPPED("plain text replaces an encrypted configuration, and its data key is dropped"),
     SEALED_VALUES_DROPPED("the current content has sealed values, and the new one has none"),

@@ -71,6 +71,14 @@ public record ImportCall(
                     "archive",
                     CommonText.DETAIL.of("archive", CommonText.EXPECTED.of(content.conflict(), ConfigText.FORCE.of())));
         }
+        if (content.items().isEmpty()) {
+            throw content.rejection(ConfigText.CORRECT_THEM.of());
+        }
+        // A strict dry run shows them beside the other problems.
+        boolean showsUnusable = request.getCheckOnly() && request.getStrict();
+        if (!content.unusable().isEmpty() && !request.getForce() && !showsUnusable) {
+            throw content.rejection(ConfigText.CORRECT_OR_FORCE.of());
+        }
         ConfigTransfers.Plan plan = transfers.plan(caller, namespace, content.items(), existing, change, IMPORT);
         String fingerprint = fingerprint(plan);
         if (!request.getExpectedPlan().isEmpty() && !request.getExpectedPlan().equals(fingerprint)) {
@@ -92,6 +100,13 @@ public record ImportCall(
                 plan.effects().stream(),
                 (item, planned) ->
                         Work.execute(() -> response.addConfigs(checked(request, content.source(), item, planned)))));
+        for (ConfigArchive.Unusable each : content.unusable()) {
+            if (request.getForce()) {
+                response.addLeftOut(each.toString());
+            } else {
+                response.addConfigs(rejected(namespace, each));
+            }
+        }
         if (request.getCheckOnly() && request.getStrict() && !plan.isRefused()) {
             store.configs().checkQuotas(plan.commands());
         }
@@ -102,6 +117,15 @@ public record ImportCall(
                 : transfers
                         .publish(caller, namespace, plan, IMPORT)
                         .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    private static ImportedConfig rejected(String namespace, ConfigArchive.Unusable entry) {
+        Sentence problem = ConfigText.FORCE_LEAVES_OUT.of(entry.problem());
+        return ImportedConfig.newBuilder()
+                .setKey(ConfigEncoder.key(new ConfigKey(namespace, entry.group(), entry.dataId())))
+                .setProblem(problem.text())
+                .setCodedProblem(Sentences.encode(problem))
+                .build();
     }
 
     private boolean exists(ConfigKey key, Predicate<ConfigKey> readable) {

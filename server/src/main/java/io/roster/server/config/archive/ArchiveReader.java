@@ -16,12 +16,7 @@ import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import io.roster.server.work.Work;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -63,7 +58,7 @@ final class ArchiveReader {
             Work.check();
             left -= entry.content().length;
             if (left < 0) {
-                throw invalid("more than " + MAX_BYTES + " bytes after decompression", "several smaller archives");
+                throw invalid("more than " + MAX_BYTES + " bytes after decompression", ConfigArchive.SMALLER);
             } else if (count > 2 * ConfigArchive.MAX_ENTRIES || entries.size() == ConfigArchive.MAX_ENTRIES) {
                 throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
             }
@@ -106,7 +101,8 @@ final class ArchiveReader {
     /** Reads it as Nacos does: each entry group/dataId is a configuration. */
     ConfigArchive.Content asExport() {
         remove(OuterFolder.ofExport(List.copyOf(entries.keySet())));
-        return content(items("", false), ConfigCheck.Source.STORED, List.of());
+        // The store rejects a new name of dots.
+        return content(items("", false, (group, dataId) -> true), ConfigCheck.Source.STORED, List.of());
     }
 
     /** Unless it is an export, only some of its files are configurations. It may also hold a dump. */
@@ -118,11 +114,11 @@ final class ArchiveReader {
         boolean isFiltered =
                 !isExport && (folder.isRepository() || !target.group().isEmpty() || hasOtherFiles());
         List<byte[]> dumps = isFiltered ? removeOtherFiles(target.group(), exists) : List.of();
-        List<ConfigArchive.Item> items = items(target.group(), folder.isRepository());
+        UsableItems items = items(target.group(), folder.isRepository(), exists);
         if (items.isEmpty() && dumps.size() > 1) {
             throw invalid(dumps.size() + " database dumps", "one of them; unzip the file");
         } else if (items.isEmpty() && dumps.size() == 1) {
-            return new DumpReader(target).read(dumps.get(0));
+            return new DumpReader(target, exists).read(dumps.get(0));
         } else if (!target.sourceNamespace().isEmpty()) {
             throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
         }
@@ -199,12 +195,12 @@ final class ArchiveReader {
     }
 
     /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
-    private List<ConfigArchive.Item> items(String commonGroup, boolean hasDefaultGroup) {
+    private UsableItems items(String commonGroup, boolean hasDefaultGroup, BiPredicate<String, String> exists) {
         byte[] metadata = entries.remove(ConfigArchive.METADATA);
         Map<String, String> apps = apps(entries.remove(ConfigArchive.APPS));
         Map<String, ConfigAttributes.Patch> listed =
                 metadata == null ? null : ArchiveMetadata.read(text(ConfigArchive.METADATA, metadata));
-        List<ConfigArchive.Item> items = new ArrayList<>();
+        UsableItems items = new UsableItems(exists, leftOut);
         entries.forEach((name, content) -> {
             String[] parts = Work.run(() -> name.split("/", -1));
             ConfigAttributes.Patch attributes = listed == null ? ConfigAttributes.Patch.NONE : listed.remove(name);
@@ -216,7 +212,10 @@ final class ArchiveReader {
                 String group = parts.length == 1 ? ServiceName.DEFAULT_GROUP : parts[0];
                 String dataId = parts[parts.length - 1];
                 String app = apps.getOrDefault(ConfigArchive.appKey(group, dataId), attributes.app());
-                items.add(item(name, commonGroup.isEmpty() ? group : commonGroup, dataId, content, attributes, app));
+                items.add(
+                        name,
+                        item(commonGroup.isEmpty() ? group : commonGroup, dataId, content, attributes, app),
+                        isText(content));
             }
         });
         if (listed != null) {
@@ -225,56 +224,32 @@ final class ArchiveReader {
         return items;
     }
 
-    private ConfigArchive.Content content(
-            List<ConfigArchive.Item> items, ConfigCheck.Source source, List<Sentence> warnings) {
+    private ConfigArchive.Content content(UsableItems items, ConfigCheck.Source source, List<Sentence> warnings) {
         if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
                     "a zip file with entries group/dataId, or an import with a group for all files");
         }
-        return new ConfigArchive.Content(items, source, leftOut, warnings, Sentence.EMPTY);
+        return items.content(source, warnings, Sentence.EMPTY);
     }
 
     private static ConfigArchive.Item item(
-            String name,
-            String group,
-            String dataId,
-            byte[] content,
-            ConfigAttributes.Patch given,
-            @Nullable String app) {
-        checkIsText(name, content);
-        if (Work.run(() -> isBlank(content))) {
-            throw invalid(name + " is blank", "a content");
-        }
+            String group, String dataId, byte[] content, ConfigAttributes.Patch given, @Nullable String app) {
         String type = given.type() == null ? ConfigRules.typeOf(dataId) : ConfigRules.usualType(given.type());
         return new ConfigArchive.Item(
                 group, dataId, content, given.with(ConfigAttribute.TYPE, type).with(ConfigAttribute.APP, app));
     }
 
     /** Clients cannot read other bytes: they would ask again without a pause. */
-    private static void checkIsText(String name, byte[] content) {
-        if (!Utf8.isWellFormed(content) || Bytes.contains(content, (byte) 0)) {
-            throw invalid(name + " is no text in UTF-8", "this file saved as UTF-8");
-        }
-    }
-
-    /** It decodes only the start, since a string can need five times the memory of its bytes. */
-    private static boolean isBlank(byte[] content) {
-        try (Reader text = new InputStreamReader(new ByteArrayInputStream(content), StandardCharsets.UTF_8)) {
-            int next = text.read();
-            next = next == '\uFEFF' ? text.read() : next;
-            while (Character.isWhitespace(next)) {
-                next = text.read();
-            }
-            return next < 0;
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+    private static boolean isText(byte[] content) {
+        return Utf8.isWellFormed(content) && !Bytes.contains(content, (byte) 0);
     }
 
     /** Without a byte order mark. */
     private static String text(String name, byte[] content) {
-        checkIsText(name, content);
+        if (!isText(content)) {
+            throw invalid(name + " is no text in UTF-8", "this file saved as UTF-8");
+        }
         String text = Work.decode(content);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }

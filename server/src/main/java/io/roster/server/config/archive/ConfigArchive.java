@@ -6,10 +6,13 @@ import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiPredicate;
@@ -26,7 +29,18 @@ public final class ConfigArchive {
     /** The applications alone, in lines such as {@code group.dataId~yaml.app=orders}: the format of Nacos 1. */
     static final String APPS = ".meta.yml";
 
+    /** The field of a refusal that is about the file itself. */
+    public static final String FIELD = "archive";
+
+    /** The advice for a file that is too large. Most of a database is its history. */
+    public static final String SMALLER =
+            "at most 10 MiB: several smaller archives, or a dump of only the tables config_info"
+                    + " and tenant_info, as from mysqldump nacos config_info tenant_info";
+
     static final int MAX_ENTRIES = 10_000;
+
+    /** What one error lists, so that it is not shortened. */
+    private static final int MAX_LISTED_CHARS = 1_500;
 
     private static final Pattern ROWS = Pattern.compile(
             "(?i)\\b(?:into|copy)\\s++(?:[\\w`\"-]{1,130}+\\.)?[`\"]?" + DumpRows.TABLE + "[`\"]?[\\s(]");
@@ -44,18 +58,58 @@ public final class ConfigArchive {
     /**
      * What an archive contains.
      *
+     * @param unusable the configurations that cannot be stored; they are not among the items
      * @param conflict the place of a merge conflict outside of the configurations; empty if there is none
      */
     public record Content(
             List<Item> items,
             ConfigCheck.Source source,
             List<LeftOut> leftOut,
+            List<Unusable> unusable,
             List<Sentence> warnings,
             Sentence conflict) {
 
         /** Copies of stored configurations. */
         public Content(List<Item> items, List<LeftOut> leftOut) {
-            this(items, ConfigCheck.Source.STORED, leftOut, List.of(), Sentence.EMPTY);
+            this(items, ConfigCheck.Source.STORED, leftOut, List.of(), List.of(), Sentence.EMPTY);
+        }
+
+        /** The error that lists the unusable ones. It has the field of the first. */
+        public RegistryException rejection(Sentence advice) {
+            List<Sentence> listed = new ArrayList<>();
+            int chars = 0;
+            for (Unusable each : unusable) {
+                Sentence entry = CommonText.DETAIL.of(each.name(), each.problem());
+                chars += entry.length() + 2;
+                if (chars > MAX_LISTED_CHARS) {
+                    break;
+                }
+                listed.add(entry);
+            }
+            Sentence list = Sentence.join("; ", listed);
+            int more = unusable.size() - listed.size();
+            return RegistryException.invalidText(
+                    unusable.get(0).field(),
+                    ConfigText.CANNOT_BE_STORED.of(
+                            more > 0 ? ConfigText.AND_MORE_CONFIGURATIONS.of(list, more) : list, advice));
+        }
+    }
+
+    /**
+     * A configuration that cannot be stored.
+     *
+     * @param field that of the refusal; {@link #FIELD} for its content
+     */
+    public record Unusable(String group, String dataId, String field, Sentence problem) {
+
+        /** Its group and name. */
+        public String name() {
+            return group + '/' + dataId;
+        }
+
+        @Override
+        public String toString() {
+            return name() + " (" + problem + ')';
         }
     }
 
@@ -81,7 +135,7 @@ public final class ConfigArchive {
     /**
      * Reads an archive.
      *
-     * @throws RegistryException with INVALID_ARGUMENT if it is damaged or too long, or if a configuration is no text
+     * @throws RegistryException with INVALID_ARGUMENT if it is damaged, too long or without configurations
      */
     public static Content read(byte[] archive) {
         return Work.run(() -> new ArchiveReader(archive).asExport());
@@ -104,7 +158,7 @@ public final class ConfigArchive {
         }
         return Work.run(() -> ZipEntries.isZip(file)
                 ? new ArchiveReader(file).asFiles(target, exists)
-                : new DumpReader(target).read(file));
+                : new DumpReader(target, exists).read(file));
     }
 
     /** Whether a file among others is a dump of Nacos's database, and no configuration. */
@@ -117,7 +171,7 @@ public final class ConfigArchive {
     /** The rejection of a file. */
     static RegistryException invalid(String problem, String expected) {
         return RegistryException.invalidText(
-                "archive", "archive: " + Text.shown(problem) + " (expected: " + expected + ')');
+                FIELD, "archive: " + Text.shown(problem) + " (expected: " + expected + ')');
     }
 
     /** Whether an exception rejects the file, and is not about a limit of the server. */

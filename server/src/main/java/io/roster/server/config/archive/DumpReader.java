@@ -18,23 +18,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /** Reads the configurations of one namespace from a dump of Nacos's database. Used once, by one thread. */
 final class DumpReader {
-    /** The configurations that one warning names. */
+    /** The configurations or namespaces that one message names. */
     private static final int MAX_NAMED = 20;
 
     private final ConfigArchive.Target target;
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
+    private final UsableItems items;
 
-    DumpReader(ConfigArchive.Target target) {
+    DumpReader(ConfigArchive.Target target, BiPredicate<String, String> exists) {
+        this.items = new UsableItems(exists, leftOut);
         this.target = target;
     }
 
     ConfigArchive.Content read(byte[] file) {
         if (file.length > ConfigRules.MAX_CONTENT_BYTES) {
-            throw ConfigArchive.invalid("more than 10 MiB", "a dump of the table config_info alone");
+            throw ConfigArchive.invalid("more than 10 MiB", ConfigArchive.SMALLER);
         }
         checkIsText(new String(file, 0, Math.min(8, file.length), StandardCharsets.ISO_8859_1));
         DumpRows dump = DumpReading.read(file);
@@ -47,24 +50,24 @@ final class DumpReader {
         }
         Map<String, List<Map<String, String>>> namespaces = dump.rows().stream()
                 .collect(Collectors.groupingBy(DumpReader::namespace, TreeMap::new, Collectors.toList()));
-        String source = source(namespaces.keySet());
-        List<ConfigArchive.Item> items = items(namespaces.getOrDefault(source, List.of()));
+        String source = source(namespaces.keySet(), dump.names());
+        addItems(namespaces.getOrDefault(source, List.of()));
         if (items.isEmpty()) {
             throw ConfigArchive.invalid(
-                    "no configurations", "a zip file, or a dump of MySQL or PostgreSQL with rows of config_info");
+                    leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
+                    "a zip file, or a dump of MySQL or PostgreSQL with rows of config_info");
         }
         namespaces.remove(source);
-        namespaces.forEach(
-                (name, rows) -> leaveOut("namespace " + name, "not the source namespace; rows: " + rows.size()));
+        namespaces.forEach((name, rows) ->
+                leaveOut("namespace " + dump.names().shown(name), "not the source namespace; rows: " + rows.size()));
         dump.relatedTables().forEach(table -> leaveOut("table " + table, "gray versions and tags are not imported"));
-        return new ConfigArchive.Content(
-                items, ConfigCheck.Source.STORED, leftOut, warnings(dump, source), dump.conflict());
+        return items.content(ConfigCheck.Source.STORED, warnings(dump, source), dump.conflict());
     }
 
     private List<Sentence> warnings(DumpRows dump, String source) {
         List<Sentence> warnings = new ArrayList<>();
         if (!source.equals(target.namespace()) && target.sourceNamespace().isEmpty()) {
-            warnings.add(ConfigText.OTHER_NAMESPACE.of(Text.shown(source), target.namespace()));
+            warnings.add(ConfigText.OTHER_NAMESPACE.of(dump.names().shown(source), target.namespace()));
         }
         if (dump.hasSeveralDatabases()) {
             warnings.add(ConfigText.SEVERAL_DATABASES.of());
@@ -77,12 +80,15 @@ final class DumpReader {
                 .map(row -> Text.shown(group(row) + '/' + value(row, "data_id", "")))
                 .toList();
         if (!affected.isEmpty()) {
-            int more = affected.size() - MAX_NAMED;
-            Sentence named = Sentence.join(", ", affected.subList(0, Math.min(affected.size(), MAX_NAMED)));
-            warnings.add(
-                    ConfigText.ASSUMED_MYSQL.of(more > 0 ? ConfigText.AND_MORE_CONFIGURATIONS.of(named, more) : named));
+            warnings.add(ConfigText.ASSUMED_MYSQL.of(firstOf(affected)));
         }
         return warnings;
+    }
+
+    private static Sentence firstOf(List<String> names) {
+        int more = names.size() - MAX_NAMED;
+        Sentence named = Sentence.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMED)));
+        return more > 0 ? ConfigText.AND_MORE_CONFIGURATIONS.of(named, more) : named;
     }
 
     private static void checkIsText(String start) {
@@ -95,7 +101,7 @@ final class DumpReader {
         }
     }
 
-    private String source(Set<String> namespaces) {
+    private String source(Set<String> namespaces, DumpNamespaces names) {
         boolean isChosen = !target.sourceNamespace().isEmpty();
         String wanted = isChosen ? target.sourceNamespace() : target.namespace();
         if (namespaces.isEmpty() || namespaces.contains(wanted)) {
@@ -104,12 +110,19 @@ final class DumpReader {
         if (!isChosen && namespaces.size() == 1) {
             return namespaces.iterator().next();
         }
+        List<String> named = namespaces.stream()
+                .filter(id -> wanted.equals(names.nameOf(id)))
+                .toList();
+        if (isChosen && named.size() == 1) {
+            return named.get(0);
+        }
+        Sentence listed = firstOf(namespaces.stream().map(names::shown).toList());
         throw ConfigArchive.invalid(
-                "the dump has no namespace " + wanted,
-                "one of these as the source namespace: " + Text.shown(String.join(", ", namespaces)));
+                "the dump has no namespace with configurations and the id " + wanted,
+                "one of these as the source namespace: " + listed);
     }
 
-    private List<ConfigArchive.Item> items(List<Map<String, String>> rows) {
+    private void addItems(List<Map<String, String>> rows) {
         // Nacos 3 keeps the default namespace twice: it reads the rows of "public", and Nacos 2 those without an id.
         Map<String, Map<String, String>> withId = new LinkedHashMap<>();
         Map<String, Map<String, String>> withoutId = new LinkedHashMap<>();
@@ -125,15 +138,7 @@ final class DumpReader {
                 leaveOut(name + " without tenant_id", "differs from the imported row of public");
             }
         });
-        List<ConfigArchive.Item> items = new ArrayList<>();
-        withId.forEach((name, row) -> {
-            if (value(row, "content", "").isBlank()) {
-                leaveOut(name, "blank");
-            } else {
-                items.add(item(row));
-            }
-        });
-        return items;
+        withId.forEach((name, row) -> items.add(name, item(row), true));
     }
 
     private ConfigArchive.Item item(Map<String, String> row) {

@@ -27,6 +27,7 @@ final class DumpRows {
 
     private final List<Map<String, String>> rows = new ArrayList<>();
     private final Set<String> relatedTables = new TreeSet<>();
+    private final DumpNamespaces names = new DumpNamespaces();
     private String database = "";
     private boolean hasSeveralDatabases;
     private boolean isInPublicSchema;
@@ -38,6 +39,11 @@ final class DumpRows {
     /** Each row's values by column. NULL is absent. */
     List<Map<String, String>> rows() {
         return rows;
+    }
+
+    /** The names of the namespaces. */
+    DumpNamespaces names() {
+        return names;
     }
 
     /** The other tables that have rows about current configurations. */

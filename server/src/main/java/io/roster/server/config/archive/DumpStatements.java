@@ -137,14 +137,20 @@ final class DumpStatements {
 
     private void create() {
         tokens.accept("UNLOGGED");
-        if (tokens.is("TABLE") && table().name().equals(TABLE) && tokens.accept("(")) {
+        String table = tokens.is("TABLE") ? table().name() : "";
+        if (table.equals(TABLE) && tokens.accept("(")) {
             declaredColumns = columns();
+        } else if (table.equals(DumpNamespaces.TABLE)) {
+            dump.names().create(tokens);
         }
     }
 
     private void insert() {
         SqlTokens.Name table = table();
         dump.onRows(table, database);
+        if (table.name().equals(DumpNamespaces.TABLE)) {
+            dump.names().insert(tokens);
+        }
         if (!table.name().equals(TABLE)) {
             return;
         }
@@ -171,20 +177,23 @@ final class DumpStatements {
     private void copy() {
         SqlTokens.Name table = tokens.takeQualifiedName();
         boolean isWanted = table.name().equals(TABLE);
-        List<String> named = tokens.accept("(") ? columns() : declaredColumns;
+        List<String> named = tokens.accept("(") ? columns() : List.of();
         if (!tokens.accept("FROM")) {
             return;
         }
         if (!tokens.accept("stdin") || !tokens.is(";")) {
             throw tokens.invalid("only COPY FROM stdin without options is supported", "the output of pg_dump");
         }
-        List<String> columns = isWanted ? filledColumns(named) : named;
+        List<String> known = named.isEmpty() ? declaredColumns : named;
+        List<String> columns = isWanted ? filledColumns(known) : known;
         CopyLines lines = tokens.copyLines();
         while (lines.next()) {
             dump.onRows(table, database);
             if (isWanted) {
                 add(Work.run(() ->
                         lines.row(columns, column -> DumpRows.isImported(column) || DumpRows.isAuxiliary(column))));
+            } else if (table.name().equals(DumpNamespaces.TABLE)) {
+                Work.execute(() -> dump.names().copy(lines, named));
             }
         }
         tokens.resumeAfter(lines);
@@ -223,7 +232,7 @@ final class DumpStatements {
             if (!tokens.accept("PRIMARY", "UNIQUE", "KEY", "INDEX", "CONSTRAINT", "FULLTEXT", "FOREIGN", "CHECK")) {
                 columns.add(tokens.takeName());
             }
-            skipElement();
+            tokens.skipElement();
         } while (columns.size() < MAX_COLUMNS && tokens.accept(","));
         tokens.expect(")");
         return columns;
@@ -238,13 +247,13 @@ final class DumpStatements {
             count++;
             if (DumpRows.isImported(column) && !tokens.accept("NULL", "DEFAULT")) {
                 row.put(column, tokens.takeLiteral(column));
-                if (!isEndOfElement()) {
+                if (!tokens.isEndOfElement()) {
                     throw tokens.invalid(column + " is not a literal", "a string or NULL");
                 }
             } else if (DumpRows.isAuxiliary(column) && (tokens.isNumber() || tokens.isString())) {
                 row.put(column, tokens.take());
             }
-            skipElement();
+            tokens.skipElement();
         } while (tokens.accept(","));
         tokens.expect(")");
         if (dump.hasAssumedColumns() && columns.equals(USUAL_COLUMNS)) {
@@ -255,18 +264,5 @@ final class DumpStatements {
             throw tokens.invalid("a row has " + count + " values", columns.size() + ", one for each column");
         }
         return row;
-    }
-
-    /** Skips the rest of an element of a list, such as {@code now()} or the definition of a column. */
-    private void skipElement() {
-        int depth = 0;
-        while (depth > 0 ? !tokens.isEndOfStatement() : !isEndOfElement()) {
-            depth += tokens.is("(") ? 1 : tokens.is(")") ? -1 : 0;
-            tokens.take();
-        }
-    }
-
-    private boolean isEndOfElement() {
-        return tokens.is(",") || tokens.is(")") || tokens.isEndOfStatement();
     }
 }

@@ -107,6 +107,28 @@ final class SqlTokens {
         return kind == Kind.END || is(";");
     }
 
+    /** Whether an element of a list ends here. */
+    boolean isEndOfElement() {
+        return is(",") || is(")") || isEndOfStatement();
+    }
+
+    /** Skips the rest of an element of a list, such as {@code now()} or the definition of a column. */
+    void skipElement() {
+        int depth = 0;
+        while (depth > 0 ? !isEndOfStatement() : !isEndOfElement()) {
+            if (is("(")) {
+                depth++;
+            } else if (is(")")) {
+                depth--;
+            }
+            take();
+        }
+    }
+
+    void acceptIntroducer() {
+        accept(INTRODUCERS);
+    }
+
     /** Takes the current token if it is one of these keywords or symbols. */
     boolean accept(String... tokens) {
         for (String token : tokens) {
@@ -205,7 +227,7 @@ final class SqlTokens {
     }
 
     private byte @Nullable [] literal() {
-        accept(INTRODUCERS);
+        acceptIntroducer();
         if (isString() || isNumber()) {
             return take().getBytes(StandardCharsets.ISO_8859_1);
         }

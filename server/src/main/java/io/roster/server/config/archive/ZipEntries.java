@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import com.google.common.base.Utf8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,12 +78,12 @@ final class ZipEntries {
         int flags = numbers.getChar(header + 6);
         int method = numbers.getChar(header + 8);
         int nameBytes = numbers.getChar(header + 26);
-        // Names that are not marked as UTF-8 may be in any charset. Those of configurations are ASCII.
-        String name = new String(
-                bytes,
-                advance(nameBytes),
-                nameBytes,
-                (flags & HAS_UTF8_NAME) == 0 ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
+        // Names that are not marked as UTF-8 may be in any charset. Those of configurations are ASCII, and errors show
+        // the others.
+        int nameStart = advance(nameBytes);
+        boolean isUtf8 = (flags & HAS_UTF8_NAME) != 0 || Utf8.isWellFormed(bytes, nameStart, nameBytes);
+        String name =
+                new String(bytes, nameStart, nameBytes, isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
         int extraFields = advance(numbers.getChar(header + 28));
         if ((flags & IS_ENCRYPTED) != 0) {
             throw new ZipException(name + " is encrypted");

@@ -160,13 +160,14 @@ class ConfigArchiveTest {
         }
     }
 
-    /** Two Chinese characters in GBK, a letter in UTF-16, and blanks. */
+    /** Two Chinese characters in GBK, a letter in UTF-16. */
     @ParameterizedTest
-    @ValueSource(strings = {"name: \266\251\265\245", "\377\376a\0", "a\0", " \r\n"})
-    void aContentThatIsNoTextIsRefusedByItsName(String content) {
-        assertThatThrownBy(() -> ConfigArchive.read(zip("G/good", "x", "G/app.yaml", content)))
-                .hasMessageContaining("G/app.yaml")
-                .hasMessageMatching(".*(UTF-8|blank).*");
+    @ValueSource(strings = {"name: \266\251\265\245", "\377\376a\0", "a\0"})
+    void aContentThatIsNoTextIsUnusable(String content) throws IOException {
+        ConfigArchive.Content read = ConfigArchive.read(zip("G/good", "x", "G/app.yaml", content));
+
+        assertThat(read.items()).extracting(ConfigArchive.Item::dataId).containsExactly("good");
+        assertThat(read.unusable()).singleElement().asString().contains("G/app.yaml", "UTF-8");
     }
 
     @ParameterizedTest

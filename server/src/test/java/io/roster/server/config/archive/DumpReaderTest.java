@@ -123,6 +123,49 @@ class DumpReaderTest {
                 .containsExactly("the dump's namespace dev is imported into public");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO `tenant_info` VALUES (1,'1','u-1','开发',NULL,'nacos',0,0),(2,'1','u-2','prod','a, b','nacos',0,0);",
+                "insert into tenant_info (tenant_name, gmt_create, tenant_id) values (N'开发', now(), 'u-1'), ('prod', 0, 'u-2');",
+                "CREATE TABLE tenant_info (tenant_id varchar(128), tenant_name text, PRIMARY KEY (tenant_id));"
+                        + "INSERT INTO tenant_info VALUES ('u-1','开发'); INSERT INTO tenant_info VALUES ('u-2','prod');",
+                "COPY public.tenant_info (id, tenant_id, tenant_name) FROM stdin;\n1\tu-1\t开发\n2\tu-2\tprod\n3\n\\.\n"
+            })
+    void namespacesHaveTheNamesFromTenantInfo(String names) {
+        String dump = INSERT + "('a','G','u-1','1'), ('a','G','u-2','2'), ('a','G','u-3','3');\n" + names;
+
+        assertThatThrownBy(() -> read(dump, "public", "test")).hasMessageContaining("u-1 (开发), u-2 (prod), u-3");
+        assertThat(texts(read(dump, "public", "prod"))).containsExactly("G/a=2");
+        assertThat(read(dump, "public", "u-2").leftOut().get(0).name()).isEqualTo("namespace u-1 (开发)");
+        assertThatThrownBy(() -> read(dump, "prod", "")).hasMessageContaining("u-2 (prod)");
+    }
+
+    @Test
+    void anIdWinsOverANameAndASharedNameChoosesNothing() {
+        String dump = INSERT + "('a','G','x','1'), ('a','G','y','2'), ('a','G','z','3');"
+                + "INSERT INTO tenant_info (tenant_id, tenant_name) VALUES ('x','same'), ('y','x'), ('z','same'), ('w','same2');";
+
+        assertThat(texts(read(dump, "public", "x"))).containsExactly("G/a=1");
+        assertThatThrownBy(() -> read(dump, "public", "same")).hasMessageContaining("x (same), y (x), z (same)");
+        assertThatThrownBy(() -> read(dump, "public", "same2")).hasMessageContaining("x (same)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM old",
+                "VALUES (1)",
+                "VALUES (1,'1',uuid(),concat('a','b'))",
+                "SET kp = 1",
+                "(a",
+                "VALUES ("
+            })
+    void unreadableNamesRejectNothing(String rest) {
+        assertThat(texts(read("INSERT INTO tenant_info " + rest + ';' + INSERT + "('a','G','','1');", "public", "")))
+                .containsExactly("G/a=1");
+    }
+
     @Test
     void theDefaultNamespaceOfNacos3CountsOnce() {
         ConfigArchive.Content content = read(

@@ -158,8 +158,12 @@ class PackedRepositoryTest {
                     1 << 20);
 
             assertThat(new ZipEntries(export).next(100).name()).isEqualTo(path);
-            assertThat(names(export, "")).containsExactly(group + '/' + dataId);
-            assertThat(read(export, "", "").items().get(0).attributes().app()).isEqualTo("shop");
+            ConfigArchive.Item read = ConfigArchive.read(
+                            export, new ConfigArchive.Target("public", "", ""), (stored, name) -> true)
+                    .items()
+                    .get(0);
+            assertThat(read.group() + '/' + read.dataId()).isEqualTo(group + '/' + dataId);
+            assertThat(read.attributes().app()).isEqualTo("shop");
         }
     }
 

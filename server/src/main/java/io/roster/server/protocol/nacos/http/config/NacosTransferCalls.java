@@ -26,6 +26,7 @@ import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.ConfigText;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -205,6 +206,12 @@ final class NacosTransferCalls {
                 return;
             }
             throw NacosError.badRequest(ErrorCode.FILE_INVALID, invalid.text());
+        }
+        if (!content.unusable().isEmpty()) {
+            RegistryException rejection = content.rejection(ConfigText.CORRECT_THEM.of());
+            throw rejection.field().equals(ConfigArchive.FIELD)
+                    ? NacosError.badRequest(ErrorCode.FILE_INVALID, rejection.text())
+                    : rejection;
         }
         publish(exchange, namespace, content);
     }
