@@ -3,6 +3,10 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
+import io.roster.server.cli.client.common.CommandException;
+import io.roster.server.cli.client.common.FileArgument;
+import io.roster.server.cli.client.common.InputFile;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.durable.BackupVerifier;
 import io.roster.server.durable.DurableFiles;
@@ -11,11 +15,13 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.storage.RecordFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -37,14 +43,19 @@ final class DataCommands {
                                 "Backs up the durable data to a file: configurations, persistent instances, overrides, "
                                         + "service settings, namespaces, and users and tokens that are not in the users file. The "
                                         + "server may be running. This reads the data directory; download-backup asks a server.")
-                        .addPositional(file("The backup to write; an existing file is replaced.")),
+                        .addPositional(file(
+                                OutputFile.class,
+                                OutputFile::new,
+                                "The backup to write, or - for standard output. An existing file is replaced.")),
                 CommandLineConfig.command(
                                 VERIFY,
                                 "Checks that a backup of this or an earlier release is complete and can be "
                                         + "restored. It needs no server and writes nothing.")
-                        .addPositional(file("The backup to read.")),
+                        .addPositional(
+                                file(InputFile.class, InputFile::new, "The backup to read, or - for standard input.")),
                 spec(RESTORE, "Restores the durable data of a server from a backup. The server must be stopped.")
-                        .addPositional(file("The backup to read.")),
+                        .addPositional(
+                                file(InputFile.class, InputFile::new, "The backup to read, or - for standard input.")),
                 spec(
                         RECOVER,
                         "Replaces damaged durable data with what can still be read, and keeps the damaged files. "
@@ -59,9 +70,10 @@ final class DataCommands {
                         .build());
     }
 
-    private static PositionalParamSpec file(String description) {
+    private static <T> PositionalParamSpec file(Class<T> type, ITypeConverter<T> converter, String description) {
         return PositionalParamSpec.builder()
-                .type(String.class)
+                .type(type)
+                .converters(converter)
                 .paramLabel("FILE")
                 .arity("1")
                 .description(description)
@@ -85,22 +97,35 @@ final class DataCommands {
         DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
         String name = command.commandSpec().name();
         try {
-            if (name.equals(RECOVER)) {
-                System.out.println("recovered " + files.recover(data));
-                return;
-            }
-            Path file = Path.of(command.matchedPositionalValue(0, ""));
-            if (name.equals(BACKUP)) {
-                System.out.println("wrote " + files.backUp(data, file) + " to " + file);
-            } else if (name.equals(VERIFY)) {
-                System.out.println(file + " is a complete backup of " + BackupVerifier.verify(file));
-            } else {
-                System.out.println("restored " + files.restore(file, data) + " in " + data);
+            switch (name) {
+                case RECOVER -> System.out.println("recovered " + files.recover(data));
+                case BACKUP -> backUp(files, data, command.matchedPositionalValue(0, new OutputFile("")));
+                case VERIFY ->
+                    System.out.println(
+                            backup(command) + " is a complete backup of " + read(command, BackupVerifier::verify));
+                default ->
+                    System.out.println("restored " + read(command, file -> files.restore(file, data)) + " in " + data);
             }
         } catch (IOException failure) {
             throw new ConfigException(name + ": " + PrivateFiles.problem(failure));
+        } catch (CommandException unusable) {
+            throw new ConfigException(name + ": " + unusable.getMessage());
         } finally {
             Logging.stop();
         }
+    }
+
+    private static void backUp(DurableFiles files, Path data, OutputFile file) throws IOException {
+        file.checkTakesBinary();
+        String content = file.create(path -> files.backUp(data, path));
+        (file.isStandard() ? System.err : System.out).println("wrote " + content + " to " + file);
+    }
+
+    private static String read(CommandLine.ParseResult command, FileArgument.Action<String> action) throws IOException {
+        return backup(command).asRegularFile(RecordFile::copy, action);
+    }
+
+    private static InputFile backup(CommandLine.ParseResult command) {
+        return command.matchedPositionalValue(0, new InputFile(""));
     }
 }

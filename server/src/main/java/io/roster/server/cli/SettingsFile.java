@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
+import io.roster.server.cli.client.common.InputFile;
 import io.roster.server.security.files.SettingFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.Setting;
@@ -10,7 +11,6 @@ import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,9 @@ final class SettingsFile {
     static SettingsFile read(String name, Consumer<String> warnings) {
         SettingsFile file = new SettingsFile(name);
         try {
-            List<String> lines = SettingFiles.text("config", Path.of(name), MAX_BYTES, "lines of key=value")
+            InputFile input = new InputFile(name);
+            List<String> lines = SettingFiles.decode(
+                            "config", input.path(), input.readSetting("config", MAX_BYTES, "lines of key=value"))
                     .lines()
                     .toList();
             String start = "";

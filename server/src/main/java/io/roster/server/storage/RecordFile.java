@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage;
 
+import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -114,6 +115,15 @@ public class RecordFile {
     /** The size of the file that begins with a header. */
     public static long sizeOf(byte[] header) {
         return HEADER + ByteBuffer.wrap(header).getLong(CRC_AT - Long.BYTES);
+    }
+
+    /** Copies a stream that should be such a file, but no more of it than {@link #check} needs to reject it. */
+    public static void copy(InputStream from, OutputStream to) throws IOException {
+        byte[] header = from.readNBytes(HEADER);
+        to.write(header);
+        if (header.length == HEADER && Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            ByteStreams.limit(from, Math.max(0, sizeOf(header) - HEADER + 1)).transferTo(to);
+        }
     }
 
     private static ByteBuffer header(int version, long length, CRC32C crcOfBody) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.settings.ConfigException;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,9 +14,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** A JVM that runs many commands, with its own variables, directory and saved login. Used by one thread. */
@@ -47,7 +51,7 @@ public final class CommandProcess implements AutoCloseable {
         process = java.start();
     }
 
-    /** Runs a command. Spaces separate its words. */
+    /** Runs a command. Spaces separate its words. A last word {@code <FILE} or {@code >FILE} redirects, as in a shell. */
     public Result run(String line) {
         try {
             new DataOutputStream(process.getOutputStream()).writeUTF(line);
@@ -69,8 +73,13 @@ public final class CommandProcess implements AutoCloseable {
         DataInputStream lines = new DataInputStream(System.in);
         DataOutputStream results = new DataOutputStream(System.out);
         while (true) {
-            Result result = execute(
-                    ClientCommands.commandFirst(List.of(lines.readUTF().strip().split(" +", -1))));
+            List<String> words = new ArrayList<>(List.of(lines.readUTF().strip().split(" +", -1)));
+            Path from = takeRedirection(words, "<");
+            Path to = takeRedirection(words, ">");
+            byte[] input = from == null ? INPUT.getBytes(UTF_8) : Files.readAllBytes(from);
+            // As the JVM's own, it cannot be read after it is closed.
+            System.setIn(new BufferedInputStream(new ByteArrayInputStream(input)));
+            Result result = execute(ClientCommands.commandFirst(words), to);
             results.writeInt(result.exitCode());
             results.writeUTF(result.out());
             results.writeUTF(result.err());
@@ -78,7 +87,12 @@ public final class CommandProcess implements AutoCloseable {
         }
     }
 
-    private static Result execute(List<String> arguments) {
+    private static @Nullable Path takeRedirection(List<String> words, String sign) {
+        boolean isLast = words.get(words.size() - 1).startsWith(sign);
+        return isLast ? Path.of(words.remove(words.size() - 1).substring(1)) : null;
+    }
+
+    private static Result execute(List<String> arguments, @Nullable Path to) throws IOException {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
@@ -89,12 +103,15 @@ public final class CommandProcess implements AutoCloseable {
                 }
             }
         };
-        System.setIn(new ByteArrayInputStream(INPUT.getBytes(UTF_8)));
         System.setOut(new PrintStream(out, true, UTF_8));
         try {
             return new Result(new Commands(out, err).run(arguments), out.toString(UTF_8), err.toString(UTF_8));
         } catch (CommandLine.ParameterException | ConfigException wrong) {
             return new Result(2, out.toString(UTF_8), String.valueOf(wrong.getMessage()));
+        } finally {
+            if (to != null) {
+                Files.write(to, out.toByteArray());
+            }
         }
     }
 }

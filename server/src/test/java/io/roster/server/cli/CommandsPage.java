@@ -54,12 +54,20 @@ final class CommandsPage {
         With `-o json`, each message is one line; only `roster call` indents its output.
         Output that cannot be written, as on a full disk, gives exit code 1. The reader of a pipe may stop early.
 
+        ## Files
+
+        - A `FILE` may be a pipe, or `-` for standard input or output. A file of that name is `./-`.
+        - Standard input serves one argument of a command. `--cert -` and `--key -` may share it.
+        - A backup in a pipe needs room for a copy in the temporary directory.
+        - `--exec` needs a regular file, and so does `login` for the paths that it saves.
+
         ## Durations, times and addresses
 
         - A duration is written as `90s`, `1m30s`, `1.5 min` or `PT90S`, with the units `ms`, `s`, `m`, `h` and `d`. An option
           labelled `SECONDS` or `MINUTES` also takes a bare number. Metadata and health checks take one number and one unit.
         - A time is written as logs print it: `14:03:12`, `2026-03-01 14:03:12,250`, `2026/03/01 14:03:12`,
           `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. Without an offset, it is local time.
+          It may also be a date, or an age such as `2h`. `--since` and `--at` warn of a time in the future.
         - An address is `HOST:PORT` or a URL, with IPv6 in brackets.
         - Where the locale cannot decode an argument, it is read as UTF-8 or rejected.
 

@@ -9,13 +9,8 @@ import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
-import io.roster.server.text.Durations;
-import io.roster.server.text.Text;
-import io.roster.server.text.Timestamps;
+import io.roster.server.cli.client.common.TimeArgument;
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,10 +40,10 @@ final class AuditCommand extends ServerCommand {
             paramLabel = "TIME",
             description = "Only events from this time on: an age such as 2h, "
                     + "or a local time such as 14:03, 2026-03-01 or 2026-03-01T14:03.")
-    private String since = "";
+    private TimeArgument since = TimeArgument.NONE;
 
     @Option(names = "--until", paramLabel = "TIME", description = "Only events before this time.")
-    private String until = "";
+    private TimeArgument until = TimeArgument.NONE;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "Maximum number of events; 0 for all. Default: 100.")
     private int limit = 100;
@@ -91,31 +86,14 @@ final class AuditCommand extends ServerCommand {
                 .setAllServers(true)
                 .setCaller(caller)
                 .setText(String.join(" ", words))
-                .setSinceMs(epochMs("--since", since))
-                .setUntilMs(epochMs("--until", until));
+                .setSinceMs(since.isEmpty() ? 0 : since.pastMs("--since", invocation))
+                .setUntilMs(until.isEmpty() ? 0 : until.epochMs("--until"));
         if (!until.isEmpty() && request.getUntilMs() < request.getSinceMs()) {
-            throw new CommandException("--until: " + until + " (expected: not before --since)");
+            throw new CommandException("--until: " + until.typed() + " (expected: not before --since)");
         }
         return kind == null
                 ? request
                 : request.setKind(AuditEvent.Kind.valueOf("KIND_" + kind.name().toUpperCase(Locale.ROOT)));
-    }
-
-    /** Returns 0, which means no bound, only for an empty string. */
-    private static long epochMs(String option, String text) {
-        if (text.isEmpty()) {
-            return 0;
-        }
-        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-        long ageMs = Durations.millis(text);
-        Instant time = ageMs == Durations.INVALID
-                ? Timestamps.parse(text.matches("\\d{4}-\\d\\d-\\d\\d") ? text + "T00:00" : text, now)
-                : now.toInstant().minusMillis(ageMs);
-        if (time == null) {
-            throw new CommandException(option + ": " + Text.shown(text)
-                    + " (expected: an age such as 2h, or a time such as 2026-03-01T14:03)");
-        }
-        return Math.max(1, time.toEpochMilli());
     }
 
     private static Table table(ListAuditEventsResponse page) {

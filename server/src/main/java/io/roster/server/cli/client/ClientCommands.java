@@ -4,8 +4,11 @@ package io.roster.server.cli.client;
 
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.cli.client.common.DurationOptions;
+import io.roster.server.cli.client.common.InputFile;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.cli.client.common.SavedLogin;
 import io.roster.server.cli.client.common.ServerCommand;
+import io.roster.server.cli.client.common.TimeArgument;
 import io.roster.server.cli.client.config.ConfigApplyCommand;
 import io.roster.server.cli.client.config.ConfigChanges;
 import io.roster.server.cli.client.config.ConfigDiffCommand;
@@ -226,6 +229,9 @@ public final class ClientCommands {
         return new CommandLine(Objects.requireNonNull(ALL.get(name)))
                 .setCommandName("roster " + name)
                 .registerConverter(Duration.class, DurationOptions::parse)
+                .registerConverter(InputFile.class, InputFile::new)
+                .registerConverter(OutputFile.class, OutputFile::new)
+                .registerConverter(TimeArgument.class, TimeArgument::new)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)

@@ -22,11 +22,10 @@ import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.GroupOptions;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
-import io.roster.server.text.Timestamps;
+import io.roster.server.cli.client.common.TimeArgument;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,8 +86,8 @@ final class DiagnosisCommands {
                 names = "--at",
                 paramLabel = "TIME",
                 description = "The time of the call, such as 14:03:12.250 or 2026-03-01T14:03:12, in the time zone of "
-                        + "this machine. Default: now.")
-        private String time = "";
+                        + "this machine, or its age, such as 5m. Default: now.")
+        private TimeArgument time = TimeArgument.NONE;
 
         @Option(
                 names = "--service",
@@ -108,7 +107,7 @@ final class DiagnosisCommands {
             WhyRequest.Builder request = WhyRequest.newBuilder()
                     .setCaller(InstanceArgument.host(caller))
                     .setInstance(InstanceArgument.key(address, ""))
-                    .setAtMs(time.isEmpty() ? 0 : epochMs(time, ZonedDateTime.now(ZoneId.systemDefault())));
+                    .setAtMs(time.isEmpty() ? 0 : time.pastMs("--at", invocation));
             WhyResponse answer = server.diagnosis()
                     .why((service.isEmpty() ? request : request.setService(group.service(service))).build());
             List<WhyResponse.Step> steps = new ArrayList<>(answer.getChangesList());
@@ -133,15 +132,6 @@ final class DiagnosisCommands {
             if (answer.getVerdict() == WhyResponse.Verdict.VERDICT_UNSPECIFIED) {
                 throw CommandException.found("the cause is not known");
             }
-        }
-
-        private static long epochMs(String text, ZonedDateTime now) {
-            Instant at = Timestamps.parse(text, now);
-            if (at == null) {
-                throw new CommandException(
-                        "--at: " + text + " (expected: a time such as 14:03:12 or 2026-03-01T14:03:12)");
-            }
-            return at.toEpochMilli();
         }
     }
 
@@ -190,11 +180,11 @@ final class DiagnosisCommands {
                 names = "--for",
                 paramLabel = "TIME",
                 description = "Minimum time without subscribers or queries, such as 12h. Default: 30d.")
-        private String time = "30d";
+        private TimeArgument time = new TimeArgument("30d");
 
         @Override
         protected void run(Connection server, PrintWriter out) {
-            long ms = millis("--for", time);
+            long ms = time.durationMs("--for");
             ListUnusedResponse answer = server.diagnosis()
                     .listUnused(ListUnusedRequest.newBuilder().setUnusedMs(ms).build());
             Table table = new Table("SERVICE", "FINDING");

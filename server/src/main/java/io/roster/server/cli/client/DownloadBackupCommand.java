@@ -10,6 +10,7 @@ import io.roster.proto.v1.BackupsGrpc;
 import io.roster.proto.v1.DownloadBackupRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
@@ -41,8 +42,9 @@ final class DownloadBackupCommand extends ServerCommand {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "The backup to write; only a complete one replaces an existing file.")
-    private Path file = Path.of("");
+            description =
+                    "The backup to write, or - for standard output. Only a complete one replaces an existing file.")
+    private OutputFile file = new OutputFile("");
 
     @Option(
             names = "--allow-stale",
@@ -54,29 +56,37 @@ final class DownloadBackupCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new CommandException(file + " is not a regular file");
+        file.checkTakesBinary();
+        if (file.isStandard()) {
+            invocation.warnOfIgnored("here: the output is a backup", "--json", "--output");
         }
+        long bytes = file.create(path -> write(server, path));
+        if (isStale) {
+            invocation.warn("the backup may lack acknowledged writes: the member is behind or has no quorum");
+        }
+        if (!file.isStandard()) {
+            print(
+                    BackupSummary.newBuilder().setBytes(bytes).setStale(isStale),
+                    "wrote " + bytes + " bytes to " + file,
+                    out);
+        }
+    }
+
+    /** Returns the size. */
+    private long write(Connection server, Path backup) throws IOException {
         // Hidden, and without the file's extension: a killed command must leave nothing that passes for a backup.
-        Path draft = file.resolveSibling(".roster-" + UUID.randomUUID() + ".part");
+        Path draft = backup.resolveSibling(".roster-" + UUID.randomUUID() + ".part");
         draft.toFile().deleteOnExit();
         try {
-            AtomicFiles.replace(file, draft, part -> {
+            AtomicFiles.replace(backup, draft, part -> {
                 download(server, part);
                 check(part);
             });
         } catch (IOException failure) {
-            throw new IOException(file + " was not written: " + PrivateFiles.problem(failure), failure);
+            throw new IOException(file + " was not written: " + OutputFile.problem(failure), failure);
         }
-        PrivateFiles.forceDirectoryOf(file);
-        if (isStale) {
-            invocation.warn("the backup may lack acknowledged writes: the member is behind or has no quorum");
-        }
-        long bytes = Files.size(file);
-        print(
-                BackupSummary.newBuilder().setBytes(bytes).setStale(isStale),
-                "wrote " + bytes + " bytes to " + file,
-                out);
+        PrivateFiles.forceDirectoryOf(backup);
+        return Files.size(backup);
     }
 
     private void download(Connection server, Path draft) throws IOException {

@@ -13,6 +13,7 @@ import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
+import io.roster.server.cli.client.common.TimeArgument;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.text.Durations;
@@ -77,7 +78,7 @@ final class ServiceCommands {
                 names = "--slow-start",
                 paramLabel = "TIME",
                 description = "Time over which a new instance ramps up to its full weight, such as 60s.")
-        private @Nullable String slowStart;
+        private @Nullable TimeArgument slowStart;
 
         @Option(
                 names = "--same-zone",
@@ -129,11 +130,12 @@ final class ServiceCommands {
             print(summary, table, out);
         }
 
-        private static String canonical(String duration) {
-            if (OFF.equalsIgnoreCase(duration) || Durations.canonicalMillis(duration) != Durations.INVALID) {
-                return duration;
+        private static String canonical(TimeArgument duration) {
+            String typed = duration.typed();
+            if (OFF.equalsIgnoreCase(typed) || Durations.canonicalMillis(typed) != Durations.INVALID) {
+                return typed;
             }
-            return Durations.canonical(millis("--slow-start", duration));
+            return Durations.canonical(duration.durationMs("--slow-start"));
         }
 
         /** Rules can be set before the first instance is registered. */

@@ -3,9 +3,10 @@
 package io.roster.server.security.files;
 
 import com.google.common.base.CharMatcher;
+import io.roster.server.files.FileSlices;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -16,9 +17,11 @@ public final class SettingFiles {
 
     /** Returns the content of a file; a longer one is refused. */
     public static byte[] read(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        try {
-            if (Files.size(file) <= maxBytes) {
-                return Files.readAllBytes(file);
+        // The size of a pipe or a device is unknown.
+        try (InputStream in = FileSlices.open(file)) {
+            byte[] content = in.readNBytes(maxBytes + 1);
+            if (content.length <= maxBytes) {
+                return content;
             }
         } catch (IOException failure) {
             throw UnusableFileException.unreadable(setting, file, failure, expected);
@@ -28,7 +31,12 @@ public final class SettingFiles {
 
     /** The same for a text as editors save it: in UTF-8 or UTF-16, with a byte order mark, with spaces that do not break. */
     public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        String text = new String(withoutByteOrderMark(read(setting, file, maxBytes, expected)), StandardCharsets.UTF_8);
+        return decode(setting, file, read(setting, file, maxBytes, expected));
+    }
+
+    /** The same for a content that is read already. */
+    public static String decode(String setting, Path file, byte[] content) throws UnusableFileException {
+        String text = new String(withoutByteOrderMark(content), StandardCharsets.UTF_8);
         int wrong = CharMatcher.anyOf("\uFFFD\0").indexIn(text);
         if (wrong >= 0) {
             throw new UnusableFileException(

@@ -18,17 +18,18 @@ import java.util.List;
 public record ClientCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
 
     /**
-     * Reads the files of {@code --cert} and {@code --key}, in the same formats as those of the server.
+     * Parses the contents of {@code --cert} and {@code --key}, in the same formats as those of the server.
      *
-     * @throws UnusableFileException if a file is invalid or unreadable, if the two do not match, or if the certificate
+     * @throws UnusableFileException if a file is invalid, if the two do not match, or if the certificate
      *     is not valid now
      */
     @SuppressWarnings("JavaUtilDate") // The type of the JDK's certificates.
-    public static ClientCertificate read(Path certificate, Path key) throws UnusableFileException {
-        PemFile certificateFile = new PemFile("--cert", certificate);
+    public static ClientCertificate parse(Path certificate, byte[] certificatePem, Path key, byte[] keyPem)
+            throws UnusableFileException {
+        PemFile certificateFile = new PemFile("--cert", certificate, certificatePem);
         List<X509Certificate> chain = certificateFile.certificates();
         X509Certificate own = chain.get(0);
-        PrivateKey privateKey = new PemFile("--key", key).privateKeyOf(own, certificate);
+        PrivateKey privateKey = new PemFile("--key", key, keyPem).privateKeyOf(own, certificate);
         try {
             own.checkValidity();
         } catch (CertificateExpiredException late) {

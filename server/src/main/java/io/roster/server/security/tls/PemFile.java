@@ -19,13 +19,16 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A PEM file. Immutable.
  *
  * @param setting the setting that names the file, for messages
+ * @param content null if it is read from the path
  */
-record PemFile(String setting, Path path) {
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record PemFile(String setting, Path path, byte @Nullable [] content) {
 
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
@@ -35,6 +38,10 @@ record PemFile(String setting, Path path) {
     private static final byte[] CHALLENGE = {1, 2, 3, 4, 5, 6, 7, 8};
     private static final String CERTIFICATES = "certificates in PEM";
     private static final String PRIVATE_KEY = "a private key in PEM, unencrypted PKCS #8";
+
+    PemFile(String setting, Path path) {
+        this(setting, path, null);
+    }
 
     /** Reads the certificates of the file; at least one. The file may also hold their key. */
     List<X509Certificate> certificates() throws UnusableFileException {
@@ -114,7 +121,8 @@ record PemFile(String setting, Path path) {
     }
 
     private byte[] bytes(String expected) throws UnusableFileException {
-        return SettingFiles.withoutByteOrderMark(SettingFiles.read(setting, path, MAX_BYTES, expected));
+        return SettingFiles.withoutByteOrderMark(
+                content == null ? SettingFiles.read(setting, path, MAX_BYTES, expected) : content);
     }
 
     UnusableFileException unusable(String problem, String expected) {

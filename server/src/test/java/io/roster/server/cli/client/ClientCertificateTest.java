@@ -134,6 +134,19 @@ class ClientCertificateTest {
     }
 
     @Test
+    void standardInputServesSeveralAddressesButNoSavedLogin() throws IOException {
+        Files.writeString(
+                folder.resolve("piped.pem"),
+                Files.readString(folder.resolve("gateway.key")) + Files.readString(folder.resolve("gateway.pem")));
+        String servers = " --server 127.0.0.1:" + server.port() + ",127.0.0.1:" + server.grpcPort();
+
+        for (String files : List.of(" --ca - " + GATEWAY + " <ca.pem", " --ca ca.pem --cert - --key - <piped.pem")) {
+            works("services" + servers + files);
+            assertThat(fails("login" + servers + files)).contains("The login was not saved");
+        }
+    }
+
+    @Test
     void variablesNameTheFiles() throws IOException {
         try (CommandProcess withVariables =
                 new CommandProcess(folder, Map.of("ROSTER_CERT", "gateway.pem", "ROSTER_KEY", "gateway.key"))) {

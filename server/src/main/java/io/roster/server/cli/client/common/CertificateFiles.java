@@ -4,28 +4,31 @@ package io.roster.server.cli.client.common;
 
 import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.security.tls.ClientCertificate;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The files of {@code --cert} and {@code --key}. Another process may renew them while a command runs. Used by one thread. */
 final class CertificateFiles {
 
-    private final Path certificate;
-    private final Path key;
+    private static final int MAX_BYTES = 1 << 20;
+
+    private final InputFile certificate;
+    private final InputFile key;
     private @Nullable ClientCertificate known;
 
-    CertificateFiles(Path certificate, Path key) {
+    CertificateFiles(InputFile certificate, InputFile key) {
         this.certificate = certificate;
-        this.key = key;
+        // One stream may hold both.
+        this.key = key.toString().equals(certificate.toString()) ? certificate : key;
     }
 
-    /** Reads the files. The previous certificate stays in use while they are being replaced, and if one is a pipe. */
+    /** Reads the files. The previous certificate stays in use while they are being replaced. */
     ClientCertificate current() {
         try {
-            if (known == null || canBeReadAgain()) {
-                known = ClientCertificate.read(certificate, key);
-            }
+            known = ClientCertificate.parse(
+                    certificate.path(),
+                    certificate.readSetting("--cert", MAX_BYTES, "certificates in PEM"),
+                    key.path(),
+                    key.readSetting("--key", MAX_BYTES, "a private key in PEM"));
             return known;
         } catch (UnusableFileException unusable) {
             if (known == null) {
@@ -35,15 +38,11 @@ final class CertificateFiles {
         }
     }
 
-    boolean canBeReadAgain() {
-        return Files.isRegularFile(certificate) && Files.isRegularFile(key);
-    }
-
-    Path certificate() {
+    InputFile certificate() {
         return certificate;
     }
 
-    Path key() {
+    InputFile key() {
         return key;
     }
 }

@@ -3,7 +3,6 @@
 package io.roster.server.cli.client.common;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,26 +30,26 @@ public final class ConnectionOptions {
             names = "--ca",
             paramLabel = "FILE",
             description = "Connect with TLS, and trust the CA certificates in this file (PEM).")
-    private @Nullable Path authorities;
+    private @Nullable InputFile authorities;
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
             description = "Connect with mutual TLS, and present the certificate chain in this file (PEM). Needs --key.")
-    private @Nullable Path certificate;
+    private @Nullable InputFile certificate;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             description = "The private key for --cert (PEM, unencrypted PKCS #8).")
-    private @Nullable Path key;
+    private @Nullable InputFile key;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
             description =
                     "A file with a token. Default: the token in ROSTER_TOKEN, else the one saved by roster " + "login.")
-    private @Nullable Path tokenFile;
+    private @Nullable InputFile tokenFile;
 
     @Option(
             names = "--user",
@@ -62,7 +61,7 @@ public final class ConnectionOptions {
     /** A command that reconnects asks only once. */
     private @Nullable String knownPassword;
 
-    /** A command that reconnects cannot read a pipe again. */
+    /** A command that reconnects keeps its token while the file is being replaced. */
     private @Nullable TokenFile knownToken;
 
     /** Those of the options, or of the saved login once its server is among the addresses. */
@@ -112,7 +111,8 @@ public final class ConnectionOptions {
     private ServerAddress address(String text, SavedLogin saved) {
         ServerAddress address = ServerAddress.of(text, isEncrypted || certificate != null, authorities);
         if (authorities == null && hasTlsOf(saved, address)) {
-            address = ServerAddress.of(text, true, saved.authorities().isEmpty() ? null : Path.of(saved.authorities()));
+            address = ServerAddress.of(
+                    text, true, saved.authorities().isEmpty() ? null : new InputFile(saved.authorities()));
         }
         CertificateFiles files = certificateFor(address, saved);
         return files == null ? address : address.presenting(files.current());
@@ -124,11 +124,11 @@ public final class ConnectionOptions {
             return known(certificate, key);
         }
         return hasTlsOf(saved, address) && !saved.certificate().isEmpty()
-                ? known(Path.of(saved.certificate()), Path.of(saved.key()))
+                ? known(new InputFile(saved.certificate()), new InputFile(saved.key()))
                 : null;
     }
 
-    private CertificateFiles known(Path certificateFile, Path keyFile) {
+    private CertificateFiles known(InputFile certificateFile, InputFile keyFile) {
         knownCertificate = knownCertificate == null ? new CertificateFiles(certificateFile, keyFile) : knownCertificate;
         return knownCertificate;
     }
@@ -148,15 +148,11 @@ public final class ConnectionOptions {
         String url = url(connection.address());
         String kept = hasTlsOf(before, connection.address()) ? before.authorities() : "";
         CertificateFiles files = certificateFor(connection.address(), before);
-        if (files != null && !files.canBeReadAgain()) {
-            throw new CommandException(
-                    "The login was not saved: later commands cannot read --cert and --key from a pipe. Give files.");
-        }
         return new SavedLogin(
                 url,
-                authorities == null ? kept : authorities.toAbsolutePath().toString(),
-                files == null ? "" : files.certificate().toAbsolutePath().toString(),
-                files == null ? "" : files.key().toAbsolutePath().toString(),
+                authorities == null ? kept : authorities.nameToSave("--ca"),
+                files == null ? "" : files.certificate().nameToSave("--cert"),
+                files == null ? "" : files.key().nameToSave("--key"),
                 connection.token());
     }
 

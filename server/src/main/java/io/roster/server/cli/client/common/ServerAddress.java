@@ -15,8 +15,6 @@ import io.roster.server.text.Text;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -45,13 +43,15 @@ public record ServerAddress(
 
     private static final Map<String, Integer> DEFAULT_PORTS = Map.of("", 8848, "dns", 8848, "http", 8848, "https", 443);
 
+    private static final int MAX_CA_BYTES = 16 << 20;
+
     private static final String NACOS_PATH = "/nacos";
 
     /** A sub-path, and then the page of the console that people copy with the address. */
     private static final Pattern PATH = Pattern.compile("([\\w.~%/-]*?)(?:/ui)?(?:/index\\.html)?/*(?:#.*)?");
 
     /** Reads an address as people write it. */
-    static ServerAddress of(String text, boolean isEncrypted, @Nullable Path authorities) {
+    static ServerAddress of(String text, boolean isEncrypted, @Nullable InputFile authorities) {
         Endpoint typed = Endpoint.parse(text);
         Integer defaultPort = typed == null ? null : DEFAULT_PORTS.get(typed.scheme());
         Matcher path = PATH.matcher(typed == null ? "" : typed.path());
@@ -74,7 +74,7 @@ public record ServerAddress(
         return new ServerAddress(hostPort, path, trust, new ClientKeys(certificate));
     }
 
-    private static TrustManagerFactory trust(@Nullable Path authorities) {
+    private static TrustManagerFactory trust(@Nullable InputFile authorities) {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(authorities == null ? null : certificates(authorities));
@@ -86,10 +86,10 @@ public record ServerAddress(
         }
     }
 
-    private static KeyStore certificates(Path file) throws IOException, GeneralSecurityException {
+    private static KeyStore certificates(InputFile file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        try (InputStream pem = new ByteArrayInputStream(SettingFiles.withoutByteOrderMark(Files.readAllBytes(file)))) {
+        try (InputStream pem = new ByteArrayInputStream(SettingFiles.withoutByteOrderMark(file.read(MAX_CA_BYTES)))) {
             for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 store.setCertificateEntry("ca" + store.size(), each);
             }

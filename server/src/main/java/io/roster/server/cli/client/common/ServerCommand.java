@@ -8,7 +8,6 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
@@ -113,15 +112,6 @@ public abstract class ServerCommand {
         if (!problem.isEmpty()) {
             throw new CommandException("this may be incomplete: " + problem);
         }
-    }
-
-    /** The milliseconds of an option's value such as {@code 30d}. */
-    public static long millis(String option, String time) {
-        long ms = Durations.millis(time);
-        if (ms <= 0) {
-            throw new CommandException(option + ": " + time + " (expected: " + Durations.EXPECTED + ')');
-        }
-        return ms;
     }
 
     /** Whether answers are printed as JSON. */

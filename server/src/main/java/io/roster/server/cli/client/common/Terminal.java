@@ -49,7 +49,10 @@ public final class Terminal {
         Console console = System.console();
         if (console == null) {
             return Objects.requireNonNullElse(
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine(), "");
+                    new BufferedReader(new InputStreamReader(
+                                    InputFile.standardInput().open(), StandardCharsets.UTF_8))
+                            .readLine(),
+                    "");
         }
         char[] typed = console.readPassword("%s: ", prompt);
         return typed == null ? "" : new String(typed);

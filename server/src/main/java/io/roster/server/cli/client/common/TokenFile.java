@@ -4,10 +4,7 @@ package io.roster.server.cli.client.common;
 
 import io.roster.server.security.files.SettingFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** The file of {@code --token-file}. Another process may renew its token while a command runs. Thread: any. */
 final class TokenFile {
@@ -15,18 +12,18 @@ final class TokenFile {
     /** No server accepts a larger header. */
     private static final int MAX_BYTES = 64 << 10;
 
-    private final Path path;
+    private final InputFile file;
     private volatile String token;
 
-    TokenFile(Path path) throws IOException {
-        this.path = path;
-        token = read(path);
+    TokenFile(InputFile file) throws IOException {
+        this.file = file;
+        token = read(file);
     }
 
-    /** Reads the token again. The previous one stays in use while the file has none, and if the file is a pipe. */
+    /** Reads the token again. The previous one stays in use while the file has none. */
     String current() {
         try {
-            String renewed = Files.isRegularFile(path) ? read(path) : "";
+            String renewed = read(file);
             if (!renewed.isEmpty()) {
                 token = renewed;
             }
@@ -36,15 +33,9 @@ final class TokenFile {
         }
     }
 
-    private static String read(Path path) throws IOException {
-        try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new CommandException(
-                        "--token-file: " + path + " is larger than " + MAX_BYTES + " bytes (expected: one token)");
-            }
-            return Connection.checkedToken(
-                    new String(SettingFiles.withoutByteOrderMark(bytes), StandardCharsets.UTF_8).strip());
-        }
+    private static String read(InputFile file) throws IOException {
+        byte[] bytes = file.read(MAX_BYTES, "one token, for --token-file");
+        return Connection.checkedToken(
+                new String(SettingFiles.withoutByteOrderMark(bytes), StandardCharsets.UTF_8).strip());
     }
 }

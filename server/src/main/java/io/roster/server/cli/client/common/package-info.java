@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What all commands for a running server share: their superclass {@link io.roster.server.cli.client.common.ServerCommand},
- * the connection with its credentials, common options, and tables. This package knows no single command.
+ * the connection with its credentials, common options, file and time arguments, and tables. This package knows no
+ * single command.
  */
 @NullMarked
 package io.roster.server.cli.client.common;

@@ -11,6 +11,7 @@ import io.roster.proto.v1.ApplyConfigsResponse;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
 import io.roster.server.cli.client.common.NamespaceOption;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
@@ -21,7 +22,6 @@ import io.roster.server.config.archive.FileFilter;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class ConfigApplyCommand extends ServerCommand {
     @Parameters(
             paramLabel = "DIR",
             description = "A directory with files named NAME or GROUP/NAME. Its .rosterignore excludes files.")
-    private Path directory = Path.of("");
+    private InputFile source = new InputFile("");
 
     @Mixin
     private final NamespaceOption namespace = new NamespaceOption();
@@ -102,7 +102,8 @@ public final class ConfigApplyCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         String checkedSteps = checkedSteps();
-        ConfigDirectory files = ConfigDirectory.read(directory, group(), usual -> appliedBefore(server, usual));
+        ConfigDirectory files =
+                ConfigDirectory.read(source.directory(), group(), usual -> appliedBefore(server, usual));
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
             invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
@@ -180,7 +181,7 @@ public final class ConfigApplyCommand extends ServerCommand {
     }
 
     private String owner() throws IOException {
-        return owner == null ? DirectoryOwner.of(directory, group()) : owner;
+        return owner == null ? DirectoryOwner.of(source.directory(), group()) : owner;
     }
 
     /** Earlier releases published such files. To skip them now would let them go stale, or prune them. */

@@ -10,6 +10,7 @@ import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ public final class ConfigChanges {
                 arity = "0..1",
                 paramLabel = "FILE",
                 description = "The content. Default: standard input.")
-        private String file = "-";
+        private InputFile file = InputFile.standardInput();
 
         @Option(
                 names = "--type",
@@ -72,7 +73,7 @@ public final class ConfigChanges {
                 throw invocation.wrong("--if-revision: " + ifRevision + " (expected: 0 or a revision)");
             }
             PublishConfigRequest.Builder request =
-                    publication(server, isForced).setContent(readText(file)).setMessage(message);
+                    publication(server, isForced).setContent(file.readText()).setMessage(message);
             if (type != null) {
                 request.setType(type);
             }
@@ -111,7 +112,7 @@ public final class ConfigChanges {
             try {
                 edit(draft);
                 isKept = true;
-                String content = readText(draft.toString());
+                String content = new InputFile(draft.toString()).readText();
                 if (content.equals(before.getContent())) {
                     invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message", "--force");
                     out.println("Nothing has changed.");

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.Configuration;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -39,9 +40,9 @@ public final class ConfigDiffCommand extends SingleConfigCommand {
         if (isNumber(from) && isNumber(to)) {
             compareVersions(server, number(from), number(to), out);
         } else if (isNumber(from)) {
-            compareFile(server, number(from), to, out);
+            compareFile(server, number(from), new InputFile(to), out);
         } else if (to.equals("0")) {
-            compareFile(server, 0, from, out);
+            compareFile(server, 0, new InputFile(from), out);
         } else {
             throw invocation.wrong("FROM: " + from + " (expected: a revision; a file must be the last argument)");
         }
@@ -72,13 +73,14 @@ public final class ConfigDiffCommand extends SingleConfigCommand {
         new ContentDiff(label(older), older.getContent(), label(newer), newer.getContent()).print(out);
     }
 
-    private void compareFile(Connection server, long revision, String file, PrintWriter out) throws IOException {
-        String content = readText(file);
+    private void compareFile(Connection server, long revision, InputFile file, PrintWriter out) throws IOException {
+        String content = file.readText();
         Configuration stored = revision == 0 ? ownOrInherited(server) : get(server, revision);
         if (!stored.getEncryptedDataKey().isEmpty()) {
             invocation.warn("the configuration is encrypted, so the file is compared with its ciphertext");
         }
-        new ContentDiff(label(stored), stored.getContent(), file, content).print(out);
+        new ContentDiff(label(stored), stored.getContent(), file.isStandard() ? "-" : file.toString(), content)
+                .print(out);
         if (stored.getRevision() == 0) {
             throw CommandException.found("configuration " + key().getDataId() + " does not exist");
         }

@@ -47,6 +47,7 @@ final class ConfigDirectory {
     private final String group;
     private final Map<String, Entry> entries = new TreeMap<>();
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private final List<UsualFile> usual = new ArrayList<>();
 
     /** The path below the directory for each real path. */
@@ -58,12 +59,16 @@ final class ConfigDirectory {
     private int bytes;
 
     /**
-     * One file, with a valid group and name.
+     * One file.
      *
      * @param file its path, for messages
-     * @param content not blank
      */
-    record Entry(Path file, String group, String dataId, String content) {}
+    record Entry(Path file, String group, String dataId, ByteString bytes) {
+
+        String content() {
+            return bytes.toStringUtf8();
+        }
+    }
 
     /** A file such as LICENSE, with the group and name that it would have. They need not be valid. */
     record UsualFile(Path path, Path shown, String group, String dataId) {}
@@ -87,7 +92,7 @@ final class ConfigDirectory {
      *
      * @param group the group of all files, at any depth. If it is empty, each subdirectory is a group, and the other
      *     files are in the default group.
-     * @throws CommandException if there are no configurations, or if a file cannot be one
+     * @throws CommandException if there are no configurations, or if a file cannot be read
      */
     static ConfigDirectory read(Path directory, String group, Choice choice) throws IOException {
         Path root = directory.toRealPath();
@@ -112,8 +117,20 @@ final class ConfigDirectory {
         return read;
     }
 
-    /** At least one, sorted by group and name. */
+    /**
+     * At least one, sorted by group and name. Each has a valid group and name, and text that is not blank.
+     *
+     * @throws CommandException with all files that cannot be configurations
+     */
     List<Entry> entries() {
+        if (!problems.isEmpty()) {
+            throw new CommandException(String.join("; ", problems));
+        }
+        return uncheckedEntries();
+    }
+
+    /** The same with the files that cannot be configurations, for a server that judges them. */
+    List<Entry> uncheckedEntries() {
         return List.copyOf(entries.values());
     }
 
@@ -242,23 +259,27 @@ final class ConfigDirectory {
     }
 
     private void add(Path file, Path shown, String ofFile, String name) throws IOException {
-        try {
-            ConfigRules.key("", ofFile, name);
-        } catch (RegistryException invalid) {
-            throw new CommandException(shown + ": " + invalid.getMessage());
-        }
-        ByteString content = content(file, shown);
-        String text = content.toStringUtf8();
-        // UTF-16 without a byte order mark is valid UTF-8 with zeros.
-        if (!content.isValidUtf8() || text.indexOf('\0') >= 0) {
-            throw new CommandException(shown + " has another encoding (expected: UTF-8)");
-        }
-        if (text.replace('\uFEFF', ' ').isBlank()) {
-            throw new CommandException(shown + " is blank (expected: a content, if only a comment)");
-        }
-        Entry other = entries.put(ofFile + '/' + name, new Entry(shown, ofFile, name, text));
+        Entry entry = new Entry(shown, ofFile, name, content(file, shown));
+        check(entry);
+        Entry other = entries.put(ofFile + '/' + name, entry);
         if (other != null) {
             throw new CommandException(other.file() + " and " + shown + " are both " + ofFile + '/' + name);
+        }
+    }
+
+    private void check(Entry entry) {
+        try {
+            ConfigRules.key("", entry.group(), entry.dataId());
+        } catch (RegistryException invalid) {
+            problems.add(entry.file() + ": " + invalid.getMessage());
+            return;
+        }
+        String text = entry.content();
+        // UTF-16 without a byte order mark is valid UTF-8 with zeros.
+        if (!entry.bytes().isValidUtf8() || text.indexOf('\0') >= 0) {
+            problems.add(entry.file() + " has another encoding (expected: UTF-8)");
+        } else if (text.replace('\uFEFF', ' ').isBlank()) {
+            problems.add(entry.file() + " is blank (expected: a content, if only a comment)");
         }
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the contents of a configuration one at a time, across reconnects. A deletion or an outage delivers nothing.
- * Used by one thread; the shutdown hook reads only {@link #watch}.
+ * A rejected version is delivered again until it is accepted or replaced. Used by one thread; only {@link #leave} is for
+ * any.
  */
 final class ConfigFollower {
 
@@ -30,6 +31,9 @@ final class ConfigFollower {
     private static final long MAX_DELAY_MS = 5_000;
 
     private static final long RETRY_MS = 1_000;
+
+    /** The pause before a rejected version is delivered again doubles up to this. */
+    private static final long MAX_REDELIVERY_MS = 60_000;
 
     private final GetConfigRequest request;
     private final boolean reports;
@@ -49,6 +53,11 @@ final class ConfigFollower {
     private @Nullable Configuration stable;
 
     private String error = "";
+
+    /** The pause before the next attempt with the delivered version; 0 if there is to be none. */
+    private long redeliveryMs;
+
+    private long attemptEndNanos;
 
     /** Where the contents go. */
     interface Target {
@@ -71,8 +80,6 @@ final class ConfigFollower {
      * @throws StatusRuntimeException if the first watch fails at once, or access is denied
      */
     void follow(Connection first, ConnectionOptions servers, BooleanSupplier isDone) throws IOException {
-        Thread hook = new Thread(this::leave, "roster-leave");
-        Runtime.getRuntime().addShutdownHook(hook);
         try {
             followAcrossOutages(first, servers, isDone);
         } catch (InterruptedException stopped) {
@@ -129,6 +136,9 @@ final class ConfigFollower {
                 }
                 onEvent(current, last);
                 owesReport = reports;
+            } else if (wasAnswered) {
+                // Only now is it known that the version is still current.
+                owesReport |= redeliverIfDue();
             }
             if (owesReport && delivered != null) {
                 owesReport = !current.report(AcknowledgeConfigRequest.newBuilder()
@@ -174,6 +184,7 @@ final class ConfigFollower {
             deliver(stable);
         }
         if (config == null) {
+            redeliveryMs = 0;
             warnings.accept("configuration " + request.getKey().getDataId() + " does not exist; "
                     + (delivered == null ? "waiting for it" : "keeping its last content"));
             return;
@@ -181,11 +192,35 @@ final class ConfigFollower {
         if (delivered == null
                 || !delivered.getContent().equals(config.getContent())
                 || (!error.isEmpty() && delivered.getRevision() != config.getRevision())) {
-            error = target.deliver(config);
+            attempt(config, RETRY_MS);
             if (!error.isEmpty()) {
                 warnings.accept("revision " + config.getRevision() + " is rejected: " + error);
             }
         }
+        onDelivered(config);
+    }
+
+    /** Returns whether the result has changed. */
+    private boolean redeliverIfDue() throws IOException {
+        if (delivered == null
+                || redeliveryMs == 0
+                || System.nanoTime() - attemptEndNanos < TimeUnit.MILLISECONDS.toNanos(redeliveryMs)) {
+            return false;
+        }
+        String before = error;
+        Configuration config = delivered;
+        attempt(config, Math.min(2 * redeliveryMs, MAX_REDELIVERY_MS));
+        onDelivered(config);
+        return !error.equals(before);
+    }
+
+    private void attempt(Configuration config, long pauseIfRejectedMs) throws IOException {
+        error = target.deliver(config);
+        redeliveryMs = error.isEmpty() ? 0 : pauseIfRejectedMs;
+        attemptEndNanos = System.nanoTime();
+    }
+
+    private void onDelivered(Configuration config) {
         delivered = config;
         if (error.isEmpty() && config.getGray().isEmpty()) {
             stable = config;
@@ -193,7 +228,7 @@ final class ConfigFollower {
     }
 
     /** Reports an orderly exit, so that a rollout does not count a crash. */
-    private void leave() {
+    void leave() {
         ConfigWatch last = watch;
         if (reports && last != null) {
             last.report(AcknowledgeConfigRequest.newBuilder().setLeaving(true));

@@ -10,15 +10,11 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.transport.StaleReads;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,13 +37,14 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     private boolean decrypts;
 
     @Option(names = "--to", paramLabel = "FILE", description = "Replace this file atomically instead of printing.")
-    private @Nullable Path file;
+    private OutputFile file = new OutputFile("-");
 
     @Option(
             names = "--exec",
             paramLabel = "COMMAND",
             description = "With --to: a shell command to run on this machine when the file is ready, and after each"
-                    + " change. With --follow, its failure rejects the version.")
+                    + " change. If it fails, the previous content is put back. With --follow, that rejects the version, and the"
+                    + " command is retried.")
     private @Nullable String command;
 
     @Option(
@@ -63,22 +60,38 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         checkOptions();
+        ReloadedFile reloaded = command == null ? null : new ReloadedFile(file, command);
         if (isFollowing) {
-            new ConfigFollower(
-                            GetConfigRequest.newBuilder()
-                                    .setKey(key())
-                                    .setDecrypt(decrypts)
-                                    .build(),
-                            command != null,
-                            config -> deliver(config, out),
-                            invocation::warn)
-                    .follow(server, connection, out::checkError);
+            follow(server, reloaded, out);
             return;
         }
-        String error = deliver(read(server), out);
+        if (reloaded != null) {
+            atExit(reloaded::stop);
+        }
+        String error = deliver(read(server), reloaded, out);
         if (!error.isEmpty()) {
             throw new CommandException(error);
         }
+    }
+
+    private void follow(Connection server, @Nullable ReloadedFile reloaded, PrintWriter out) throws IOException {
+        ConfigFollower follower = new ConfigFollower(
+                GetConfigRequest.newBuilder().setKey(key()).setDecrypt(decrypts).build(),
+                reloaded != null,
+                config -> deliver(config, reloaded, out),
+                invocation::warn);
+        if (reloaded != null) {
+            atExit(() -> {
+                // In this order: a stopped delivery closes the connection that the report needs.
+                follower.leave();
+                reloaded.stop();
+            });
+        }
+        follower.follow(server, connection, out::checkError);
+    }
+
+    private static void atExit(Runnable task) {
+        Runtime.getRuntime().addShutdownHook(new Thread(task, "roster-leave"));
     }
 
     private Configuration read(Connection server) {
@@ -112,36 +125,41 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         if (isFollowing && isLinearizable) {
             throw invocation.wrong("--follow and --linearizable exclude each other");
         }
-        if (command != null && (file == null || command.isBlank())) {
-            throw invocation.wrong("--exec needs a command, and --to");
-        }
-        if (file != null && file.toString().equals("-")) {
-            throw invocation.wrong("--to: - (expected: a file; omit --to for standard output)");
+        if (command != null && (file.isStream() || command.isBlank())) {
+            throw invocation.wrong("--exec needs a command, and --to with a regular file");
         }
     }
 
     /** Returns how the command has failed, or an empty string. */
-    private String deliver(Configuration config, PrintWriter out) throws IOException {
+    private String deliver(Configuration config, @Nullable ReloadedFile reloaded, PrintWriter out) throws IOException {
         checkSealedValues(config);
-        if (file == null) {
+        if (file.isStandard()) {
             printWhole(config, out);
             return "";
         }
         if (!config.getEncryptedDataKey().isEmpty()) {
             invocation.warn("the configuration is encrypted, so " + file + " gets its ciphertext");
         }
-        if (config.getHoldsSecrets()) {
-            hideFromOthers(file);
+        if (config.getHoldsSecrets() && file.hideFromOthers()) {
+            invocation.warn(file + " gets secrets, so only its owner can read it now");
         }
-        OutputFile.replace(file, config.getContentBytes().toByteArray());
-        int exitCode = command == null ? 0 : runShell(command);
-        String ran = command == null ? "" : "the command exited with " + exitCode;
+        byte[] content = config.getContentBytes().toByteArray();
+        String written = file + " has revision " + config.getRevision();
+        if (reloaded == null) {
+            file.replace(content);
+            printSummary(config, written, out);
+            return "";
+        }
+        ReloadedFile.Outcome outcome = reloaded.deliver(content);
+        String ran = "the command exited with " + outcome.exitCode();
+        String restored = file + " has its previous content again, not revision " + config.getRevision();
+        printSummary(config, (outcome.isRestored() ? restored : written) + "; " + ran, out);
+        return outcome.exitCode() == 0 ? "" : ran;
+    }
+
+    private void printSummary(Configuration config, String text, PrintWriter out) {
         Configuration.Builder summary = config.toBuilder().clearContent();
-        print(
-                config.getHoldsSecrets() ? summary.clearMd5().clearLength() : summary,
-                file + " has revision " + config.getRevision() + (ran.isEmpty() ? "" : "; " + ran) + '.',
-                out);
-        return exitCode == 0 ? "" : ran;
+        print(config.getHoldsSecrets() ? summary.clearMd5().clearLength() : summary, text + '.', out);
     }
 
     private void checkSealedValues(Configuration config) {
@@ -154,19 +172,8 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         if (decrypts) {
             throw new CommandException(name + ": its sealed values were not decrypted"
                     + " (expected: the secrets grant, and a server with --secret-keys)");
-        } else if (file != null) {
+        } else if (!file.isStandard()) {
             invocation.warn("without --decrypt, " + file + " gets the ciphertext of sealed values");
-        }
-    }
-
-    /** A mode such as 0640 was chosen for the application, and stays. */
-    private void hideFromOthers(Path target) throws IOException {
-        PosixFileAttributeView view = Files.getFileAttributeView(target, PosixFileAttributeView.class);
-        if (view != null
-                && Files.isRegularFile(target)
-                && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
-            view.setPermissions(PosixFilePermissions.fromString("rw-------"));
-            invocation.warn(target + " gets secrets, so only its owner can read it now");
         }
     }
 
@@ -177,17 +184,5 @@ public final class ConfigGetCommand extends SingleConfigCommand {
             String content = config.getContent();
             printContent(isFollowing && !content.endsWith("\n") ? content + '\n' : content, out);
         }
-    }
-
-    /** Nothing from the server becomes part of the command. */
-    private static int runShell(String line) throws IOException {
-        ProcessBuilder shell = System.getProperty("os.name", "").startsWith("Windows")
-                ? new ProcessBuilder("cmd", "/c", line)
-                : new ProcessBuilder("sh", "-c", line);
-        Process process = shell.redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        process.getOutputStream().close();
-        return process.onExit().join().exitValue();
     }
 }

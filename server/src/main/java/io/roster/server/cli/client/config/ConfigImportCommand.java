@@ -9,16 +9,17 @@ import io.roster.proto.v1.ImportConfigsResponse;
 import io.roster.proto.v1.ImportedConfig;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
 import io.roster.server.cli.client.common.NamespaceOption;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
+import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.config.archive.FileFilter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
                 + " are published, or none.")
 public final class ConfigImportCommand extends ServerCommand {
     @Parameters(paramLabel = "FILE", description = "A zip file, a directory, or a dump of Nacos's table config_info.")
-    private String file = "";
+    private InputFile file = new InputFile("");
 
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
@@ -50,7 +51,8 @@ public final class ConfigImportCommand extends ServerCommand {
     @Option(
             names = "--source-namespace",
             paramLabel = "ID",
-            description = "The namespace to take from a dump that has several. Default: the target namespace.")
+            description =
+                    "The id or the name of the namespace to take from a dump." + " Default: the target namespace.")
     private String sourceNamespace = "";
 
     @Option(
@@ -63,7 +65,9 @@ public final class ConfigImportCommand extends ServerCommand {
     @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
     private boolean isDryRun;
 
-    @Option(names = "--force", description = ConfigChanges.FORCE)
+    @Option(
+            names = "--force",
+            description = "Publish even if the syntax is invalid, and leave out the entries that cannot be stored.")
     private boolean isForced;
 
     @Override
@@ -82,41 +86,41 @@ public final class ConfigImportCommand extends ServerCommand {
                 .setStrict(true)
                 .setForce(isForced);
         List<String> leftOut = new ArrayList<>();
-        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
+        if (file.isDirectory()) {
             // The attributes of an unpacked export name its original groups, so the server changes those.
-            boolean isExport = Files.exists(Path.of(file, ConfigArchive.METADATA));
+            boolean isExport = Files.exists(file.directory().resolve(ConfigArchive.METADATA));
             // Earlier releases imported files such as LICENSE. To skip them now would let them go stale.
             ConfigDirectory directory = isExport
-                    ? ConfigDirectory.read(Path.of(file), "", ConfigDirectory.Choice.ALL)
+                    ? ConfigDirectory.read(file.directory(), "", ConfigDirectory.Choice.ALL)
                     : ConfigDirectory.read(
-                            Path.of(file), group, usual -> new PublishedBefore(server, namespace.name)::exists);
+                            file.directory(), group, usual -> new PublishedBefore(server, namespace.name)::exists);
             // A dump has groups of its own, too.
             request.setArchive(zip(directory)).setGroup(isExport || hasDump(directory) ? group : "");
             directory.leftOut().forEach(each -> leftOut.add(each.toString()));
         } else {
-            request.setArchive(ByteString.copyFrom(SingleConfigCommand.read(file)));
+            request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
         }
         report(send(server, request.build()).toBuilder().addAllLeftOut(leftOut).build(), out);
     }
 
     private static boolean hasDump(ConfigDirectory directory) {
-        return directory.entries().stream()
-                .anyMatch(each ->
-                        ConfigArchive.isDump(each.dataId(), each.content().getBytes(StandardCharsets.UTF_8)));
+        return directory.uncheckedEntries().stream()
+                .anyMatch(
+                        each -> ConfigArchive.isDump(each.dataId(), each.bytes().toByteArray()));
     }
 
     private static ByteString zip(ConfigDirectory directory) throws IOException {
         ByteString.Output archive = ByteString.newOutput();
         try (ZipOutputStream zip = new ZipOutputStream(archive)) {
-            for (ConfigDirectory.Entry entry : directory.entries()) {
+            for (ConfigDirectory.Entry entry : directory.uncheckedEntries()) {
                 zip.putNextEntry(new ZipEntry(entry.group() + '/' + entry.dataId()));
-                zip.write(entry.content().getBytes(StandardCharsets.UTF_8));
+                entry.bytes().writeTo(zip);
             }
             ByteString metadata = directory.metadata();
             if (metadata != null) {
                 zip.putNextEntry(new ZipEntry(ConfigArchive.METADATA));
                 metadata.writeTo(zip);
-            } else if (directory.entries().stream().anyMatch(ConfigImportCommand::isSkippedByDefault)) {
+            } else if (directory.uncheckedEntries().stream().anyMatch(ConfigImportCommand::isSkippedByDefault)) {
                 // The files are chosen already, so the server must skip none.
                 zip.putNextEntry(new ZipEntry(FileFilter.IGNORE_FILE));
                 zip.write("!*".getBytes(StandardCharsets.UTF_8));

@@ -18,17 +18,12 @@ import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.GroupFilter;
 import io.roster.server.cli.client.common.NamespaceOption;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
-import io.roster.server.cli.client.common.Terminal;
-import io.roster.server.files.PrivateFiles;
 import io.roster.server.text.Text;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.nio.channels.Channels;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -208,7 +203,7 @@ public final class ConfigQueries {
         @Parameters(
                 paramLabel = "FILE",
                 description = "The zip file to write, or - for standard output. An existing file is replaced.")
-        private String file = "";
+        private OutputFile file = new OutputFile("");
 
         @Mixin
         private NamespaceOption namespace = new NamespaceOption();
@@ -221,11 +216,8 @@ public final class ConfigQueries {
 
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
-            boolean isPiped = file.equals("-");
-            if (isPiped) {
-                if (Terminal.isPresent()) {
-                    throw new CommandException("standard output is a terminal (expected: a pipe or a file)");
-                }
+            file.checkTakesBinary();
+            if (file.isStandard()) {
                 invocation.warnOfIgnored("here: the output is a zip file", "--json", "--output");
             }
             ExportConfigsResponse export = server.configs()
@@ -236,13 +228,9 @@ public final class ConfigQueries {
             if (export.getConfigs() == 0) {
                 throw new CommandException("there are no configurations to export");
             }
-            if (isPiped) {
-                export.getArchive().writeTo(System.out);
+            file.write(export.getArchive().toByteArray());
+            if (file.isStandard()) {
                 return;
-            }
-            try (OutputStream zip =
-                    Channels.newOutputStream(PrivateFiles.open(Path.of(file), StandardOpenOption.TRUNCATE_EXISTING))) {
-                export.getArchive().writeTo(zip);
             }
             print(
                     export.toBuilder().clearArchive(),

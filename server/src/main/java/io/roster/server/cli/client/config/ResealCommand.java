@@ -10,13 +10,14 @@ import io.roster.proto.v1.ResealResponse;
 import io.roster.proto.v1.ResealValueRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
+import io.roster.server.cli.client.common.OutputFile;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
 import io.roster.server.config.secret.SealedValues;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +30,11 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Encrypts sealed values again with the first key, on the server or in files.")
 public final class ResealCommand extends ServerCommand {
 
-    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Rewrite these files, and publish nothing.")
-    private List<Path> files = new ArrayList<>();
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "Rewrite these files, and publish nothing. The result for - or a pipe is printed.")
+    private List<InputFile> files = new ArrayList<>();
 
     @Option(
             names = {"-n", "--namespace"},
@@ -75,30 +79,44 @@ public final class ResealCommand extends ServerCommand {
 
     /** No file changes unless the server has resealed all values. */
     private void resealFiles(Connection server, PrintWriter out) throws IOException {
-        Map<Path, String> changed = new LinkedHashMap<>();
-        for (Path file : files) {
-            String before = SingleConfigCommand.readText(file.toAbsolutePath().toString());
+        if (!isDryRun && files.stream().anyMatch(InputFile::isStream)) {
+            filter(server);
+            return;
+        }
+        Map<String, String> changed = new LinkedHashMap<>();
+        for (InputFile file : files) {
+            String before = file.readText();
             String after = resealed(server, file, before);
             if (!after.equals(before)) {
-                changed.put(file, after);
+                changed.put(file.toString(), after);
             }
         }
         if (!isDryRun) {
-            for (Map.Entry<Path, String> each : changed.entrySet()) {
-                OutputFile.replace(each.getKey(), each.getValue().getBytes(StandardCharsets.UTF_8));
+            for (Map.Entry<String, String> each : changed.entrySet()) {
+                new OutputFile(each.getKey()).replace(each.getValue().getBytes(StandardCharsets.UTF_8));
             }
         }
         if (isJson()) {
             ObjectNode result = JsonNodeFactory.instance.objectNode().put("dryRun", isDryRun);
-            changed.keySet().stream().map(Path::toString).forEach(result.putArray("resealedFiles")::add);
+            changed.keySet().forEach(result.putArray("resealedFiles")::add);
             out.println(result);
         } else {
-            changed.keySet().forEach(file -> out.println(Table.printable(file.toString())));
+            changed.keySet().forEach(file -> out.println(Table.printable(file)));
             out.println(verb() + changed.size() + " of " + files.size() + " files.");
         }
     }
 
-    private static String resealed(Connection server, Path file, String content) {
+    /** A stream cannot be rewritten, so its whole content is printed, also if nothing has changed. */
+    private void filter(Connection server) throws IOException {
+        if (files.size() > 1) {
+            throw new CommandException("standard input or a pipe must be the only file, because its result is printed");
+        }
+        invocation.warnOfIgnored("here: the output is the content", "--json", "--output");
+        InputFile stream = files.get(0);
+        new OutputFile("-").write(resealed(server, stream, stream.readText()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String resealed(Connection server, InputFile file, String content) {
         String result = content;
         try {
             // It rejects what a publish would, such as a wrapped value that the replacement would miss.

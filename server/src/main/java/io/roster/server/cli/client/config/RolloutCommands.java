@@ -17,6 +17,7 @@ import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
+import io.roster.server.cli.client.common.InputFile;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class RolloutCommands {
                 arity = "0..1",
                 paramLabel = "FILE",
                 description = "The content. Default: standard input.")
-        private String file = "-";
+        private InputFile file = InputFile.standardInput();
 
         @Option(
                 names = "--steps",
@@ -124,7 +125,9 @@ public final class RolloutCommands {
         protected void run(Connection server, PrintWriter out) throws IOException {
             options.warnOfMissingPlaceholder(invocation);
             options.checkSupported(server, key().getNamespace());
-            Rollout started = server.configs().startRollout(request(server));
+            // The call's deadline must not run while a slow pipe is read.
+            StartRolloutRequest request = request(server);
+            Rollout started = server.configs().startRollout(request);
             if (started.hasCheck()) {
                 warn(started.getCheck());
             } else if (!isForced) {
@@ -147,7 +150,7 @@ public final class RolloutCommands {
             }
             Configuration current = current(server);
             PublishConfigRequest.Builder publish = publication(server, current, isForced)
-                    .setContent(readText(file))
+                    .setContent(file.readText())
                     .setMessage(message);
             if (expectedRevision != null) {
                 publish.setExpectedRevision(expectedRevision);

@@ -10,7 +10,7 @@ import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.Invocation;
-import io.roster.server.cli.client.common.ServerCommand;
+import io.roster.server.cli.client.common.TimeArgument;
 import io.roster.server.config.Steps;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class RolloutOptions {
             paramLabel = "TIME",
             description = "Roll back if a step has not passed after this time. Default: three times the step's time,"
                     + " and at least 5m.")
-    private @Nullable String deadline;
+    private @Nullable TimeArgument deadline;
 
     /** Whether any of them has a value. */
     boolean areGiven() {
@@ -74,7 +74,7 @@ final class RolloutOptions {
         }
         return StartRolloutRequest.newBuilder()
                 .setFailIf(failIf == null ? "" : failIf)
-                .setDeadlineMs(deadline == null ? 0 : ServerCommand.millis("--deadline", deadline))
+                .setDeadlineMs(deadline == null ? 0 : deadline.durationMs("--deadline"))
                 .addAllExclusions(
                         excluded.stream().map(RolloutCommands::exclusion).toList());
     }

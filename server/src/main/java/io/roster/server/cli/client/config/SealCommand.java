@@ -7,6 +7,7 @@ import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.SealResponse;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.GroupOptions;
+import io.roster.server.cli.client.common.InputFile;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
 import io.roster.server.cli.client.common.Terminal;
@@ -60,7 +61,7 @@ public final class SealCommand extends ServerCommand {
             invocation.warnOfIgnored("at a prompt", "--raw");
             return Terminal.password("Value (one line)");
         }
-        String input = SingleConfigCommand.readText("-");
+        String input = InputFile.standardInput().readText();
         return isRaw ? input : input.replaceAll("\\A\uFEFF|\r?\n\\z", "");
     }
 

@@ -17,14 +17,7 @@ import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
 import io.roster.server.cli.client.common.Terminal;
 import io.roster.server.config.ConfigRules;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,7 +25,6 @@ import picocli.CommandLine.Parameters;
 /** A command about one configuration. */
 abstract class SingleConfigCommand extends ServerCommand {
 
-    static final int MAX_BYTES = 10 << 20;
     static final String OLDER_CHECK = "this older server does not check a configuration of the type text by its name";
 
     @Parameters(index = "0", paramLabel = "CONFIG", description = "The name (data id) of the configuration.")
@@ -154,32 +146,6 @@ abstract class SingleConfigCommand extends ServerCommand {
             content.lines().forEach(line -> out.println(Table.printable(line.replace("\t", "    "))));
         } else {
             out.print(content);
-        }
-    }
-
-    /** The bytes of a file, or of standard input for {@code -}. */
-    static byte[] read(String file) throws IOException {
-        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
-            throw new CommandException(file + " is a directory (expected: a file)");
-        }
-        try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new CommandException(file + " is too long (expected: at most 10 MiB)");
-            }
-            return bytes;
-        }
-    }
-
-    static String readText(String file) throws IOException {
-        byte[] bytes = read(file);
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException other) {
-            throw new CommandException(file + " has another encoding (expected: UTF-8)");
         }
     }
 }

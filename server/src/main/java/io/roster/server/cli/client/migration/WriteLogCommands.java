@@ -14,13 +14,9 @@ import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
-import io.roster.server.text.Durations;
-import io.roster.server.text.Timestamps;
+import io.roster.server.cli.client.common.TimeArgument;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +51,7 @@ public final class WriteLogCommands {
                 names = "--since",
                 paramLabel = "TIME",
                 description = "All writes since a time such as 14:03 or 2026-03-01T14:03:12, or in the last 30m or 2h.")
-        private @Nullable String since;
+        private @Nullable TimeArgument since;
 
         /** 0 without the option. */
         final long sinceMs() {
@@ -64,14 +60,7 @@ public final class WriteLogCommands {
             } else if (!id.isEmpty()) {
                 throw new CommandException("--since: not with an ID (expected: one of them)");
             }
-            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-            Instant at = Timestamps.parse(since, now);
-            long agoMs = Durations.millis(since);
-            if (at == null && agoMs <= 0) {
-                throw new CommandException(
-                        "--since: " + since + " (expected: a time such as 14:03:12, or a duration such as 30m)");
-            }
-            return Math.max(1, at != null ? at.toEpochMilli() : now.toInstant().toEpochMilli() - agoMs);
+            return since.pastMs("--since", invocation);
         }
     }
 

@@ -17,13 +17,14 @@ class CertificateFilesTest {
         TestCertificates.Issued first = authority.issue("CN=gateway");
         TestCertificates.Issued renewed = authority.issue("CN=gateway");
         CertificateFiles files = new CertificateFiles(
-                first.certificateIn(folder.resolve("a.pem")), first.keyIn(folder.resolve("a.key")));
+                new InputFile(first.certificateIn(folder.resolve("a.pem")).toString()),
+                new InputFile(first.keyIn(folder.resolve("a.key")).toString()));
         assertThat(files.current().chain()).containsExactly(first.certificate());
 
-        renewed.certificateIn(files.certificate());
+        renewed.certificateIn(files.certificate().path());
         assertThat(files.current().chain()).containsExactly(first.certificate());
 
-        renewed.keyIn(files.key());
+        renewed.keyIn(files.key().path());
         assertThat(files.current().chain()).containsExactly(renewed.certificate());
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.config.ConfigServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,9 @@ class TokenFileTest {
             Path file = Files.writeString(folder.resolve("renewed"), "expired");
             String[] arguments =
                     server.arguments("renewed", "status").stream().skip(1).toArray(String[]::new);
-            ConnectionOptions options = CommandLine.populateCommand(new ConnectionOptions(), arguments);
+            CommandLine parser = ClientCommands.parser("status");
+            parser.parseArgs(arguments);
+            ConnectionOptions options = parser.<ServerCommand>getCommand().connection;
             try (Connection connection = options.open()) {
                 OperatorGrpc.OperatorBlockingStub operator = connection.operator();
                 assertThatThrownBy(() -> operator.getServer(request)).hasMessageContaining("UNAUTHENTICATED");

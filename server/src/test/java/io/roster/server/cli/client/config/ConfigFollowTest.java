@@ -5,7 +5,6 @@ package io.roster.server.cli.client.config;
 import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.cli.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,7 +94,7 @@ class ConfigFollowTest {
 
         assertThat(server.run(3, "rollout start site --steps 100%:1m " + server.file("bad\n")))
                 .contains("the command exited with 1");
-        eventually(() -> text("runs").equals("good\nbad\ngood\n"));
+        eventually(() -> text("runs").matches("good\n(bad\n)+good\n"));
 
         server.run(0, "config delete site");
         eventually(() -> text("err").contains("keeping its last content"));
@@ -128,21 +127,7 @@ class ConfigFollowTest {
     }
 
     private Process launch(List<String> words) throws IOException {
-        ProcessBuilder java = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xlog:disable",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName())
-                .directory(folder.toFile())
-                .redirectOutput(folder.resolve("out").toFile())
-                .redirectError(folder.resolve("err").toFile());
-        java.command().addAll(words);
-        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
-        java.environment().put("XDG_CONFIG_HOME", folder.toString());
-        Process process = java.start();
+        Process process = ConfigServer.launch(folder, words);
         processes.add(process);
         return process;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.RosterServer;
 import io.roster.server.cli.CommandProcess.Result;
+import io.roster.server.cli.Main;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;
@@ -99,6 +100,25 @@ public final class ConfigServer implements AutoCloseable {
         int actual = ClientCommands.run(
                 String.valueOf(ClientCommands.nameIn(words)), words, new PrintWriter(out), new PrintWriter(err));
         return new Result(actual, out.toString(), err.toString());
+    }
+
+    /** Starts a command as a process. It writes to the files out and err of its directory. */
+    static Process launch(Path folder, List<String> words) throws IOException {
+        ProcessBuilder java = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xlog:disable",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName())
+                .directory(folder.toFile())
+                .redirectOutput(folder.resolve("out").toFile())
+                .redirectError(folder.resolve("err").toFile());
+        java.command().addAll(words);
+        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        java.environment().put("XDG_CONFIG_HOME", folder.toString());
+        return java.start();
     }
 
     /** Returns the revision. */
