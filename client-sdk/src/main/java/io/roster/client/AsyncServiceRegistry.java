@@ -83,6 +83,17 @@ public interface AsyncServiceRegistry {
         return unsubscribeAsync(ServiceName.of(service), View.ALL, listener);
     }
 
+    /** See {@link ServiceRegistry#watch(ServiceName, View, ServiceListener)}. */
+    default CompletableFuture<Subscription> watchAsync(ServiceName service, View view, ServiceListener listener) {
+        ServiceListener unique = Watches.uniqueForService(listener);
+        return Watches.opened(subscribeAsync(service, view, unique), () -> unsubscribeAsync(service, view, unique));
+    }
+
+    /** See {@link ServiceRegistry#watch(ServiceName, View, ServiceListener)}. */
+    default CompletableFuture<Subscription> watchAsync(String service, ServiceListener listener) {
+        return watchAsync(ServiceName.of(service), View.ALL, listener);
+    }
+
     /** See {@link ServiceRegistry#getServices(String)}. */
     CompletableFuture<List<ServiceName>> getServicesAsync(String namePrefix);
 

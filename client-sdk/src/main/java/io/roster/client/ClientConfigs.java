@@ -17,12 +17,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The configurations of the server of one client. Any thread. */
-final class ClientConfigs implements Configs {
+final class ClientConfigs implements Configs, AsyncConfigs {
     private static final Logger log = LoggerFactory.getLogger(ClientConfigs.class);
 
     private final Answers answers;
@@ -54,6 +55,11 @@ final class ClientConfigs implements Configs {
     }
 
     @Override
+    public CompletableFuture<Optional<Config>> getAsync(ConfigName name) {
+        return answers.handOff(calls.submit(new Get(name.within(namespace))));
+    }
+
+    @Override
     public Optional<Duration> cacheAge(ConfigName name) {
         return cache.age(name.within(namespace));
     }
@@ -64,8 +70,18 @@ final class ClientConfigs implements Configs {
     }
 
     @Override
+    public CompletableFuture<Long> publishAsync(ConfigName name, String content) {
+        return answers.handOff(calls.submit(new Publish(name.within(namespace), content, null)));
+    }
+
+    @Override
     public long publish(ConfigName name, String content, long expectedRevision) {
         return answers.await(calls.submit(new Publish(name.within(namespace), content, expectedRevision)));
+    }
+
+    @Override
+    public CompletableFuture<Long> publishAsync(ConfigName name, String content, long expectedRevision) {
+        return answers.handOff(calls.submit(new Publish(name.within(namespace), content, expectedRevision)));
     }
 
     @Override
@@ -74,13 +90,28 @@ final class ClientConfigs implements Configs {
     }
 
     @Override
+    public CompletableFuture<Void> deleteAsync(ConfigName name) {
+        return answers.handOff(calls.submit(new Delete(name.within(namespace))));
+    }
+
+    @Override
     public void subscribe(ConfigName name, ConfigListener listener) {
         answers.await(subscriptions.subscribe(name.within(namespace), listener));
     }
 
     @Override
+    public CompletableFuture<Void> subscribeAsync(ConfigName name, ConfigListener listener) {
+        return answers.handOff(subscriptions.subscribe(name.within(namespace), listener));
+    }
+
+    @Override
     public void unsubscribe(ConfigName name, ConfigListener listener) {
         answers.await(subscriptions.unsubscribe(name.within(namespace), listener));
+    }
+
+    @Override
+    public CompletableFuture<Void> unsubscribeAsync(ConfigName name, ConfigListener listener) {
+        return answers.handOff(subscriptions.unsubscribe(name.within(namespace), listener));
     }
 
     private final class Get extends UnaryCall<Optional<Config>> {

@@ -45,8 +45,18 @@ public interface Configs {
      */
     long publish(ConfigName name, String content, long expectedRevision);
 
+    /** {@link #publish(ConfigName, String, long)} in the default group. */
+    default long publish(String dataId, String content, long expectedRevision) {
+        return publish(ConfigName.of(dataId), content, expectedRevision);
+    }
+
     /** Removes a configuration. Returns normally if there is none. */
     void delete(ConfigName name);
+
+    /** {@link #delete(ConfigName)} in the default group. */
+    default void delete(String dataId) {
+        delete(ConfigName.of(dataId));
+    }
 
     /**
      * Subscribes a listener to a configuration, which need not exist yet. The listener receives the content and every change of it,
@@ -61,4 +71,24 @@ public interface Configs {
 
     /** Ends a subscription. The listener may still receive one event. Returns normally if there is no subscription. */
     void unsubscribe(ConfigName name, ConfigListener listener);
+
+    /** {@link #unsubscribe(ConfigName, ConfigListener)} in the default group. */
+    default void unsubscribe(String dataId, ConfigListener listener) {
+        unsubscribe(ConfigName.of(dataId), listener);
+    }
+
+    /**
+     * Like {@link #subscribe(ConfigName, ConfigListener)}, but returns a subscription to close. Each call opens a new one, also for
+     * an equal listener, and {@code unsubscribe} does not end it.
+     */
+    default Subscription watch(ConfigName name, ConfigListener listener) {
+        ConfigListener unique = Watches.uniqueForConfig(listener);
+        subscribe(name, unique);
+        return Watches.endedBy(() -> unsubscribe(name, unique));
+    }
+
+    /** {@link #watch(ConfigName, ConfigListener)} in the default group. */
+    default Subscription watch(String dataId, ConfigListener listener) {
+        return watch(ConfigName.of(dataId), listener);
+    }
 }

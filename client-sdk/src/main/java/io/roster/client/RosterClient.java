@@ -220,6 +220,11 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         return new ClientConfigs(answers, calls, configCache, configSubscriptions, settings);
     }
 
+    /** The configurations of the server, with operations that do not wait. */
+    public AsyncConfigs asyncConfigs() {
+        return new ClientConfigs(answers, calls, configCache, configSubscriptions, settings);
+    }
+
     @Override
     public ServerStatus serverStatus() {
         return connector.status();

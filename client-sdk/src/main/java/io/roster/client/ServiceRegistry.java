@@ -146,6 +146,26 @@ public interface ServiceRegistry {
         unsubscribe(ServiceName.of(service), View.ALL, listener);
     }
 
+    /**
+     * Like {@link #subscribe(ServiceName, View, ServiceListener)}, but returns a subscription to close. Each call opens a new one,
+     * also for an equal listener, and {@code unsubscribe} does not end it.
+     */
+    default Subscription watch(ServiceName service, View view, ServiceListener listener) {
+        ServiceListener unique = Watches.uniqueForService(listener);
+        subscribe(service, view, unique);
+        return Watches.endedBy(() -> unsubscribe(service, view, unique));
+    }
+
+    /** {@link #watch(ServiceName, View, ServiceListener)} of the whole list. */
+    default Subscription watch(ServiceName service, ServiceListener listener) {
+        return watch(service, View.ALL, listener);
+    }
+
+    /** {@link #watch(ServiceName, View, ServiceListener)} of the whole list, in the default group. */
+    default Subscription watch(String service, ServiceListener listener) {
+        return watch(ServiceName.of(service), View.ALL, listener);
+    }
+
     /** All services of the client's namespace whose names start with a prefix, sorted; "" means every service. */
     List<ServiceName> getServices(String namePrefix);
 

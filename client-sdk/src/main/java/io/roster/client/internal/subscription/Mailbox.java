@@ -34,7 +34,7 @@ public abstract class Mailbox<T> implements Runnable {
      */
     protected Mailbox(Object subject, Object listener, Executor executor, EventLoop loop) {
         this.subject = subject;
-        this.listener = listener;
+        this.listener = listener instanceof WrappedListener<?> wrapped ? wrapped.listener() : listener;
         this.executor = executor;
         this.loop = loop;
     }
