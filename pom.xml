@@ -563,7 +563,15 @@ SPDX-License-Identifier: Apache-2.0
                   </filterchain>
                 </loadresource>
                 <echo file="${project.build.directory}/commit" message="${roster.commit}"/>
-                <echo file="${project.build.directory}/commit.mf" message="Roster-Commit: ${roster.commit}&#10;"/>
+                <!-- The name that Java derives from the name of the file, so that modules which require it keep working. -->
+                <loadresource property="module.name">
+                  <string value="${project.artifactId}"/>
+                  <filterchain>
+                    <replacestring from="-" to="."/>
+                  </filterchain>
+                </loadresource>
+                <echo file="${project.build.directory}/commit.mf"
+                      message="Roster-Commit: ${roster.commit}&#10;Automatic-Module-Name: ${module.name}&#10;"/>
               </target>
             </configuration>
           </execution>
@@ -671,6 +679,10 @@ SPDX-License-Identifier: Apache-2.0
         <module>integration-tests/src/test/starter-program/3</module>
         <module>integration-tests/src/test/starter-program/4</module>
         <module>integration-tests/src/test/sdk-program/oldest-grpc</module>
+        <module>integration-tests/src/test/sdk-program/boot-3.5</module>
+        <module>integration-tests/src/test/sdk-program/boot-4.0</module>
+        <module>integration-tests/src/test/sdk-program/boot-4.1</module>
+        <module>integration-tests/src/test/sdk-program/boot-4.2</module>
         <module>integration-tests/src/test/sdk-program/shaded</module>
       </modules>
       <properties>

@@ -43,6 +43,34 @@ SPDX-License-Identifier: Apache-2.0
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
 
+      <!-- Native-image hints: protobuf calls the accessors of a message by reflection, for example in toString. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>native-image-hints</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <pathconvert property="hints" pathsep=",&#10;">
+                  <sort>
+                    <fileset dir="${project.build.outputDirectory}" includes="**/*.class"
+                             excludes="**/*Grpc*.class **/*OrBuilder.class **/*OuterClass.class **/*$$?.class"/>
+                  </sort>
+                  <regexpmapper from="(\w+)((\$\w+)*)\.class$$"
+                                to='{"name": "io.roster.proto.v1.\1\2", "condition": {"typeReachable": "io.roster.proto.v1.\1"}, "allPublicMethods": true}'/>
+                </pathconvert>
+                <echo file="${project.build.outputDirectory}/META-INF/native-image/io.roster/roster-proto/reflect-config.json"
+                      message="[&#10;${hints}&#10;]&#10;"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- The comments are in the .proto files and the sources. -->
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>

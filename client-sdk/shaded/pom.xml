@@ -88,7 +88,7 @@ SPDX-License-Identifier: Apache-2.0
                     <!-- It resolves names for the channels of the program, which this gRPC does not have. -->
                     <exclude>io/roster/client/grpc/**</exclude>
                     <!-- The network and the TLS of the JDK serve instead. -->
-                    <exclude>META-INF/native*/**</exclude>
+                    <exclude>META-INF/native/**</exclude>
                     <exclude>META-INF/*.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
@@ -100,6 +100,19 @@ SPDX-License-Identifier: Apache-2.0
                   <artifact>io.roster:roster-client</artifact>
                   <excludes>
                     <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.roster:roster-proto</artifact>
+                  <excludes>
+                    <exclude>META-INF/native-image/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.grpc:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/native-image/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -115,6 +128,29 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- Shading does not rename the classes in native-image hints, so this jar gets renamed copies. Netty's options for
+               initializing classes at build time are left out: they would also apply to the application's logger. -->
+          <execution>
+            <id>relocate-hints</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy todir="${project.build.outputDirectory}/META-INF/native-image/io.roster/roster-client-shaded" overwrite="true">
+                  <zipfileset src="${io.roster:roster-client:jar}" includes="**/reflect-config.json"/>
+                  <zipfileset src="${io.roster:roster-proto:jar}" includes="**/reflect-config.json"/>
+                  <zipfileset src="${io.grpc:grpc-netty-shaded:jar}" includes="**/reflect-config.json" excludes="**/*epoll/**"/>
+                  <regexpmapper from="META-INF/native-image/[^/]+/(.*)" to="\1" handledirsep="true"/>
+                  <filterchain>
+                    <replaceregex pattern='"(io\.grpc|io\.perfmark|com\.google|io\.roster\.proto)\.' flags="g"
+                                  replace='"io.roster.client.shaded.\1.'/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>attach-docs</id>
             <phase>package</phase>

@@ -17,8 +17,6 @@ Each module fetches the jars of an application that has the SDK and a gRPC of it
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Each module has its own. -->
-    <grpc.version>1.68.1</grpc.version>
   </properties>
 
   <dependencyManagement>
@@ -27,13 +25,6 @@ Each module fetches the jars of an application that has the SDK and a gRPC of it
         <groupId>io.roster</groupId>
         <artifactId>roster-bom</artifactId>
         <version>${revision}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -16,7 +16,19 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>sdk-program-oldest-grpc</artifactId>
   <packaging>pom</packaging>
-  <name>Application with the oldest gRPC</name>
+  <name>Application with the oldest gRPC and protobuf</name>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>1.68.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>

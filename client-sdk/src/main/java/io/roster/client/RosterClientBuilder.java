@@ -24,11 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -308,7 +308,8 @@ public final class RosterClientBuilder {
      */
     public RosterClient build() {
         ThreadEventLoop loop = new ThreadEventLoop("roster-client");
-        return new RosterClient(settings(), loop, channels, RandomGenerator.getDefault(), loop::stop);
+        // RandomGenerator.getDefault() finds its class by reflection, in a module that a trimmed runtime may lack.
+        return new RosterClient(settings(), loop, channels, new Random(), loop::stop);
     }
 
     ClientSettings settings() {
