@@ -49,6 +49,8 @@ SPDX-License-Identifier: Apache-2.0
     <!-- The newest code generator that is published for Linux; the code it generates runs on newer versions of gRPC. -->
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The oldest one that applications may have. roster-proto is generated and compiled with it. -->
+    <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.15</java-diff-utils.version>

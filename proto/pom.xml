@@ -98,4 +98,20 @@ SPDX-License-Identifier: Apache-2.0
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Generated classes run on their own version of protobuf and on newer ones, so this module is built with the oldest.
+         The profile is active only beside the sources: projects that depend on the module get the newest protobuf. -->
+    <profile>
+      <id>oldest-protobuf</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/proto</exists>
+        </file>
+      </activation>
+      <properties>
+        <protobuf.version>${protobuf.oldest.version}</protobuf.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -16,14 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK beside the libraries of an application, as Maven resolves them. All other tests run it with the newest gRPC. */
 @Tag("spring")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class SdkLibrariesIT {
-
-    private static final Path PROGRAMS = Document.ROOT.resolve("integration-tests/src/test/sdk-program");
 
     @TempDir
     private Path folder;
@@ -39,16 +38,40 @@ class SdkLibrariesIT {
                         .text();
         Path file = Files.writeString(
                 folder.resolve("Program.java"), source.replaceAll("[89]848", Integer.toString(server.port())));
-        return ExternalProgram.onClassPath(List.of(), jars(module) + "/*", file.toString());
+        return ExternalProgram.onClassPath(List.of(), SdkTour.path(SdkTour.jars(module)), file.toString());
     }
 
-    private static Path jars(String module) {
-        return PROGRAMS.resolve(module + "/target/dependency");
+    private static List<String> names(String module) throws IOException {
+        return SdkTour.jars(module).stream()
+                .map(jar -> jar.getFileName().toString())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "oldest-grpc, 1.68.1, 3.25.5",
+        "boot-3.5, 1.76.0, 4.32.1",
+        "boot-4.0, 1.77.0, 4.33.1",
+        "boot-4.1, 1.80.0, 4.34.2",
+        "boot-4.2, 1.84.1, 4.36.2"
+    })
+    void theSdkAndItsNameResolverRunOnTheVersionsOfAnApplication(String module, String grpc, String protobuf)
+            throws Exception {
+        assertThat(names(module))
+                .filteredOn(name -> name.matches("(grpc-core|protobuf-java)-.*"))
+                .containsExactly("grpc-core-" + grpc + ".jar", "protobuf-java-" + protobuf + ".jar");
+        try (SdkTour tour = new SdkTour(folder);
+                ExternalProgram program = tour.start(List.of(), SdkTour.jars(module), true)) {
+            SdkTour.assertEndsWell(program);
+        }
+        // The SDK does not use these stubs, which came with a later gRPC.
+        assertThat(UnresolvedReferences.in(SdkTour.jars(module)))
+                .allSatisfy((type, missing) ->
+                        assertThat(module + ' ' + type).as(missing).matches("oldest-grpc .*BlockingV2Stub"));
     }
 
     @Test
     void channelsOfTheOldestGrpcFindServices() throws Exception {
-        assertThat(jars("oldest-grpc").resolve("grpc-core-1.68.1.jar")).exists();
         try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram program = start("server/docs/grpc.md", "oldest-grpc", server)) {
             await().atMost(Timeouts.PROCESS).until(() -> program.hasPrinted(line -> line.contains("\"directory\"")));
@@ -57,7 +80,7 @@ class SdkLibrariesIT {
 
     @Test
     void theShadedSdkWorksBesideProtobuf3() throws Exception {
-        assertThat(jars("shaded")).isDirectoryContaining("glob:**/protobuf-java-3.*.jar");
+        assertThat(names("shaded")).anyMatch(name -> name.startsWith("protobuf-java-3."));
         try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram program = start("README.md", "shaded", server)) {
             await().atMost(Timeouts.PROCESS)

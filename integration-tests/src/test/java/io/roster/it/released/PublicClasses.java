@@ -17,7 +17,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javassist.CtClass;
+import javassist.CtField;
+import javassist.CtMember;
+import javassist.CtMethod;
 import javassist.NotFoundException;
 
 /**
@@ -54,9 +58,55 @@ record PublicClasses(Path released, List<Path> today, List<Path> libraries) {
                 .isEmpty();
     }
 
-    /** Each new field of a message adds methods to its generated interface, which no program implements. */
     private static boolean isCompatible(JApiClass type) {
-        return type.isBinaryCompatible() && (type.isSourceCompatible() || isGenerated(type));
+        if (!isGenerated(type)) {
+            return type.isBinaryCompatible() && type.isSourceCompatible();
+        }
+        // Each new field of a message adds methods to its generated interface, which no program implements.
+        return type.isBinaryCompatible()
+                || type.getNewClass()
+                        .filter(today -> servesCallers(type.getOldClass().orElseThrow(), today))
+                        .isPresent();
+    }
+
+    /**
+     * Programs cannot extend a final class, so they need only its public members and its supertypes. Each version of protoc
+     * generates other protected methods, and overrides other inherited ones.
+     */
+    private static boolean servesCallers(CtClass released, CtClass today) {
+        if (!Modifier.isFinal(released.getModifiers()) || !Modifier.isPublic(today.getModifiers())) {
+            return false;
+        }
+        try {
+            for (CtMethod method : released.getDeclaredMethods()) {
+                if (Modifier.isPublic(method.getModifiers())
+                        && !isAlike(method, today.getMethod(method.getName(), method.getSignature()))) {
+                    return false;
+                }
+            }
+            for (CtField field : released.getDeclaredFields()) {
+                if (Modifier.isPublic(field.getModifiers())
+                        && !isAlike(field, today.getField(field.getName(), field.getSignature()))) {
+                    return false;
+                }
+            }
+            List<CtClass> supertypes = new ArrayList<>(List.of(released.getInterfaces()));
+            supertypes.add(released.getSuperclass());
+            for (CtClass supertype : supertypes) {
+                // Protobuf 3 lacks this class, which has no public member.
+                if (!supertype.getName().equals("com.google.protobuf.GeneratedFile") && !today.subtypeOf(supertype)) {
+                    return false;
+                }
+            }
+            return Stream.of(released.getConstructors()).noneMatch(each -> Modifier.isPublic(each.getModifiers()));
+        } catch (NotFoundException removed) {
+            return false;
+        }
+    }
+
+    private static boolean isAlike(CtMember released, CtMember today) {
+        return Modifier.isPublic(today.getModifiers())
+                && Modifier.isStatic(today.getModifiers()) == Modifier.isStatic(released.getModifiers());
     }
 
     /** Programs cannot name a public class inside of one that is not public. */
