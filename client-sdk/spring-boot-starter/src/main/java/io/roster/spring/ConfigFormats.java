@@ -5,11 +5,18 @@ package io.roster.spring;
 import io.roster.client.Config;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.Profiles;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
@@ -35,6 +42,29 @@ final class ConfigFormats {
             return properties(name, content);
         } catch (IOException | RuntimeException broken) {
             throw new IllegalArgumentException(name + " cannot be parsed: " + broken.getMessage(), broken);
+        }
+    }
+
+    /** By key, without the documents for other profiles. */
+    static Map<String, String> activeValues(String name, Config config, Environment environment) {
+        Map<String, String> values = new HashMap<>();
+        for (PropertySource<?> document : parse(name, config)) {
+            if (isActive(document, environment)) {
+                PropertyValues.keys(document)
+                        .forEach(key -> values.put(key, String.valueOf(document.getProperty(key))));
+            }
+        }
+        return values;
+    }
+
+    private static boolean isActive(PropertySource<?> document, Environment environment) {
+        try {
+            String[] profiles = new Binder(ConfigurationPropertySources.from(document))
+                    .bind("spring.config.activate.on-profile", String[].class)
+                    .orElse(new String[0]);
+            return profiles.length == 0 || environment.acceptsProfiles(Profiles.of(profiles));
+        } catch (BindException | IllegalArgumentException malformed) {
+            return true;
         }
     }
 

@@ -146,24 +146,33 @@ final class ConfigImport
         } catch (RosterException | SetupException failure) {
             if (!location.isOptional
                     || (failure instanceof RosterException call && call.code() != RosterException.Code.TIMEOUT)) {
-                throw failure;
+                throw failure instanceof RosterException call
+                        ? Advice.add(call, Advice.forImport(call, location.name, location.properties.cache()))
+                        : failure;
             }
             log.warn("continuing without the optional " + location + ": " + failure.getMessage());
             return new ConfigData(List.of());
         }
         imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
         if (config.isEmpty() && !location.isOptional && !imported.existedAtStart()) {
-            throw new ConfigDataResourceNotFoundException(location);
+            throw new ConfigDataResourceNotFoundException(
+                    location,
+                    new SetupException(
+                            location + " does not exist",
+                            "Publish it with `roster config put`, check roster.namespace and roster.group, or write the"
+                                    + " import as optional:roster:NAME."));
         }
         try {
             return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))
                     .orElse(List.of()));
         } catch (IllegalArgumentException broken) {
             // Parsers quote the lines around a mistake.
-            throw imported.hasSeenSecrets()
-                    ? new IllegalArgumentException(
-                            location + " cannot be parsed: " + ConfigImports.withoutMessage(broken))
-                    : broken;
+            throw Advice.add(
+                    imported.hasSeenSecrets()
+                            ? new IllegalArgumentException(
+                                    location + " cannot be parsed: " + ConfigImports.withoutMessage(broken))
+                            : broken,
+                    "Correct it with `roster config edit`, or restore an earlier version with `roster config rollback`.");
         }
     }
 }

@@ -62,7 +62,7 @@ final class ConfigImports implements AutoCloseable {
         config.unsubscribe();
     }
 
-    /** See {@link ImportedConfig#problem}, or else the need for a restart; by import. */
+    /** See {@link ImportedConfig#problem}, or else the need for a restart, and any ciphertext; by import. */
     Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
         for (ImportedConfig each : all()) {
@@ -71,6 +71,10 @@ final class ConfigImports implements AutoCloseable {
                 problems.put(each.toString(), "needs a restart for " + String.join(", ", keys));
             }
             each.problem().ifPresent(problem -> problems.put(each.toString(), problem));
+            List<String> sealed = each.sealedProperties();
+            if (!sealed.isEmpty()) {
+                problems.merge(each.toString(), "has " + Ciphertext.describe(sealed), (one, two) -> one + "; " + two);
+            }
         }
         return problems;
     }
@@ -82,6 +86,9 @@ final class ConfigImports implements AutoCloseable {
 
     /** A failure in one line for operators: its first cause, and the property if it is known. */
     String reason(Throwable failure) {
+        if (failure instanceof Ciphertext.FoundException) {
+            return String.valueOf(failure.getMessage());
+        }
         String property = "";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {

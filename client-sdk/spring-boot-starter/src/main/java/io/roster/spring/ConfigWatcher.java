@@ -22,6 +22,7 @@ final class ConfigWatcher implements AutoCloseable {
     private final RosterProperties properties;
     private final String application;
     private final ConfigurableApplicationContext context;
+    private final Ciphertext ciphertext;
 
     /** Null if the application cannot refresh; then a change only needs a restart. Set before the thread starts. */
     private @Nullable Refresher refresh;
@@ -48,6 +49,8 @@ final class ConfigWatcher implements AutoCloseable {
         this.properties = properties;
         this.application = application;
         this.context = context;
+        this.ciphertext =
+                new Ciphertext(context.getEnvironment(), properties.config().ciphertext());
     }
 
     /** Returns false if there will be nothing to watch. Any thread. */
@@ -112,6 +115,7 @@ final class ConfigWatcher implements AutoCloseable {
         int reads = imported.reads();
         imported.use(next);
         try {
+            ciphertext.check(imported);
             if (refresh == null) {
                 next.config().ifPresent(config -> ConfigFormats.parse(imported.toString(), config));
             } else {
@@ -128,6 +132,7 @@ final class ConfigWatcher implements AutoCloseable {
             return false;
         }
         if (refresh == null || imported.reads() > reads) {
+            ciphertext.mark(imports.all());
             needs.find(imports.all()).forEach(ImportedConfig::setRestartProperties);
             imported.accept();
             String keys = String.join(", ", imported.restartProperties());

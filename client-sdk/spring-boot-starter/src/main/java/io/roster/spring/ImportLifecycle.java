@@ -4,6 +4,7 @@ package io.roster.spring;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -77,6 +79,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         }
         if (event instanceof ApplicationPreparedEvent prepared) {
             attach(id, imports, prepared.getApplicationContext());
+            checkCiphertext(imports, prepared.getApplicationContext().getEnvironment());
         } else if (event instanceof ApplicationStartedEvent started
                 && !imports.all().isEmpty()) {
             // A runner may never return.
@@ -120,6 +123,17 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         });
     }
 
+    /** Before the first bean exists: it may send the ciphertext to a database. */
+    private static void checkCiphertext(ConfigImports imports, ConfigurableEnvironment environment) {
+        if (!imports.all().isEmpty()) {
+            Ciphertext ciphertext = new Ciphertext(
+                    environment,
+                    RosterProperties.of(Binder.get(environment)).config().ciphertext());
+            imports.all().forEach(ciphertext::check);
+            ciphertext.mark(imports.all());
+        }
+    }
+
     /** Not earlier: a refresh must not meet beans that are being made. */
     private synchronized void onReady(ConfigImports imports, ConfigurableApplicationContext context) {
         if (isReady || !imports.equals(OPEN.get(id))) {
@@ -138,7 +152,9 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         for (ImportedConfig each : imports.all()) {
             ImportedConfig.Delivery used = each.inUse();
             if (used != null) {
-                each.reject(used, "the application failed to start: " + imports.reason(failure));
+                List<String> sealed = each.sealedProperties();
+                String note = sealed.isEmpty() ? "" : " with " + Ciphertext.describe(sealed);
+                each.reject(used, "the application failed to start" + note + ": " + imports.reason(failure));
             }
         }
         close(id);

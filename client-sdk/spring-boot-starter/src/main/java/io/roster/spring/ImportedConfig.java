@@ -52,6 +52,7 @@ final class ImportedConfig {
     private @Nullable Delivery stable;
 
     private List<String> restartProperties = List.of();
+    private List<String> sealedProperties = List.of();
     private boolean existedAtStart;
     private boolean isNamed;
     private boolean hasSeenSecrets;
@@ -60,6 +61,10 @@ final class ImportedConfig {
     ImportedConfig(ConfigName name, Runnable onDelivery) {
         this.name = name;
         this.onDelivery = onDelivery;
+    }
+
+    ConfigName name() {
+        return name;
     }
 
     /** Subscribes in the background, unless it has a subscription at these servers. */
@@ -171,9 +176,24 @@ final class ImportedConfig {
         return restartProperties;
     }
 
+    /** Sets the keys of the content in use that have ciphertext. The next report tells the server. */
+    synchronized void setSealedProperties(List<String> keys) {
+        sealedProperties = keys;
+    }
+
+    synchronized List<String> sealedProperties() {
+        return sealedProperties;
+    }
+
+    /** Ciphertext counts as a rejection although the application runs with it, so that a rollout does not spread it. */
     private synchronized void report() {
-        if (inUse != null) {
+        if (inUse == null) {
+            return;
+        }
+        if (sealedProperties.isEmpty()) {
             inUse.acknowledgement().needsRestart(restartProperties);
+        } else {
+            inUse.acknowledgement().rejected("the application runs with " + Ciphertext.describe(sealedProperties));
         }
     }
 

@@ -18,6 +18,7 @@ final class OwnDescription {
     /** The key of the metadata that says that an instance speaks HTTPS; Spring Cloud Alibaba uses it, too. */
     static final String SECURE = "secure";
 
+    private final String namespace;
     private final String group;
     private final RosterProperties.Own properties;
     private final Environment environment;
@@ -25,6 +26,7 @@ final class OwnDescription {
     private @Nullable String ip;
 
     OwnDescription(RosterProperties properties, Environment environment) {
+        this.namespace = properties.namespace();
         this.group = properties.group();
         this.properties = properties.instance();
         this.environment = environment;
@@ -42,6 +44,10 @@ final class OwnDescription {
         return properties.service() == null
                 ? RosterProperties.application(Binder.get(environment))
                 : properties.service();
+    }
+
+    String namespace() {
+        return namespace;
     }
 
     ServiceName service() {

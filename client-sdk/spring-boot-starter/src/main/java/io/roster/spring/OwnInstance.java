@@ -4,6 +4,7 @@ package io.roster.spring;
 
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
 import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
 import java.util.Objects;
@@ -215,7 +216,12 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             hasBegun = true;
         }
         observer.beforeRegistration();
-        Responses.awaitOrContinue(reconcile());
+        try {
+            Responses.awaitOrContinue(reconcile());
+        } catch (RosterException rejection) {
+            throw Advice.add(
+                    rejection, Advice.forRegistration(rejection, description.namespace(), description.service()));
+        }
         observer.afterRegistration();
         return true;
     }

@@ -17,13 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Profiles;
-import org.springframework.core.env.PropertySource;
 
 /**
  * Finds the keys of each import whose values the application uses only after a restart. It compares with the start, not
@@ -131,26 +126,8 @@ final class RestartNeeds {
     private Map<String, String> values(ImportedConfig imported) {
         ImportedConfig.Delivery used = imported.inUse();
         Config config = used == null ? null : used.config().orElse(null);
-        Map<String, String> values = new HashMap<>();
-        if (config != null) {
-            for (PropertySource<?> document : ConfigFormats.parse(imported.toString(), config)) {
-                if (isActive(document)) {
-                    PropertyValues.keys(document)
-                            .forEach(key -> values.put(key, String.valueOf(document.getProperty(key))));
-                }
-            }
-        }
-        return values;
-    }
-
-    private boolean isActive(PropertySource<?> document) {
-        try {
-            String[] profiles = new Binder(ConfigurationPropertySources.from(document))
-                    .bind("spring.config.activate.on-profile", String[].class)
-                    .orElse(new String[0]);
-            return profiles.length == 0 || context.getEnvironment().acceptsProfiles(Profiles.of(profiles));
-        } catch (BindException | IllegalArgumentException malformed) {
-            return true;
-        }
+        return config == null
+                ? Map.of()
+                : ConfigFormats.activeValues(imported.toString(), config, context.getEnvironment());
     }
 }

@@ -79,8 +79,11 @@ record RosterProperties(
      * Those that begin with {@code roster.config}.
      *
      * @param importProfiles whether an import of {@code app.yaml} also imports {@code app-PROFILE.yaml}
+     * @param ciphertext what happens if an import has sealed values that the server has not decrypted
      */
-    record Imports(@DefaultValue("false") boolean importProfiles) {}
+    record Imports(
+            @DefaultValue("false") boolean importProfiles,
+            @DefaultValue("warn") Ciphertext.Policy ciphertext) {}
 
     static RosterProperties of(Binder binder) {
         return binder.bindOrCreate("roster", RosterProperties.class);
@@ -101,7 +104,9 @@ record RosterProperties(
 
     private RosterClient connect(String application, Path cacheDirectory) {
         if (server.isEmpty()) {
-            throw new SetupException("roster.server is not set (expected: an address, such as 127.0.0.1:8848)");
+            throw new SetupException(
+                    "roster.server is not set (expected: an address, such as 127.0.0.1:8848)",
+                    "Set roster.server, or write the imports as optional:roster:NAME.");
         }
         RosterClientBuilder client = RosterClient.builder()
                 .servers(server.toArray(String[]::new))

@@ -241,14 +241,19 @@ class CloudContractsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "roster.instance.weight=-1, INVALID_ARGUMENT",
-        "roster.instance.network-interface=none7, roster.instance.network-interface: none7",
-        "spring.application.name=, the application has no name"
+        "roster.instance.weight=-1, INVALID_ARGUMENT, Check roster.instance.weight.",
+        "roster.instance.port=70000, INVALID_ARGUMENT, Check roster.instance.port.",
+        "roster.server=a:b, INVALID_ARGUMENT, Check roster.server.",
+        "roster.tls-ca=missing.pem, INVALID_ARGUMENT, Check roster.tls-ca",
+        "roster.token-file=missing, INVALID_ARGUMENT, Check roster.token-file.",
+        "roster.timeout=0, INVALID_ARGUMENT, Check roster.timeout.",
+        "roster.instance.network-interface=none7, roster.instance.network-interface: none7, Correct",
+        "spring.application.name=, the application has no name, Correct"
     })
-    void aFailedStartIsExplained(String property, String reason, CapturedOutput output) {
+    void aFailedStartIsExplained(String property, String reason, String action, CapturedOutput output) {
         assertThatThrownBy(application("wrong", property)::run).hasStackTraceContaining(reason);
 
-        assertThat(output).contains("APPLICATION FAILED TO START", "Roster: " + reason);
+        assertThat(output).contains("APPLICATION FAILED TO START", "Roster: " + reason, action);
     }
 
     @Test
