@@ -3,6 +3,7 @@
 package io.roster.spring;
 
 import io.roster.client.RosterClient;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -52,6 +53,11 @@ final class CloudConfiguration {
     @Bean
     ServiceNames rosterServiceNames(RosterClient client, RosterProperties properties, ServiceLists lists) {
         return new ServiceNames(client, properties.group(), lists);
+    }
+
+    @Bean
+    static DiscoveryHealth rosterDiscoveryHealth(BeanFactory beans) {
+        return new DiscoveryHealth(beans);
     }
 
     @Bean

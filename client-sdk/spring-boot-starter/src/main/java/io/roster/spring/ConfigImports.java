@@ -53,6 +53,13 @@ final class ConfigImports implements AutoCloseable {
                 () -> clients.computeIfAbsent(login, absent -> properties.connectForImports(application)));
     }
 
+    /** Whether the imports have waited for these servers in vain, and still have no connection. */
+    synchronized boolean isOffline(List<String> servers) {
+        return clients.entrySet().stream()
+                .anyMatch(each -> each.getKey().servers().equals(servers)
+                        && each.getValue().isOffline());
+    }
+
     synchronized List<ImportedConfig> all() {
         return List.copyOf(imports.values());
     }

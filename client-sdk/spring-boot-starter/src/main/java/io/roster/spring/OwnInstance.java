@@ -217,7 +217,7 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         }
         observer.beforeRegistration();
         try {
-            Responses.awaitOrContinue(reconcile());
+            Responses.awaitOrContinue(reconcile(), client);
         } catch (RosterException rejection) {
             throw Advice.add(
                     rejection, Advice.forRegistration(rejection, description.namespace(), description.service()));

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +15,8 @@ import org.slf4j.LoggerFactory;
 final class Responses {
 
     private static final Logger log = LoggerFactory.getLogger(Responses.class);
+
+    private static final long OFFLINE_CHECK_MS = 50;
 
     private Responses() {}
 
@@ -24,16 +29,39 @@ final class Responses {
         }
     }
 
-    /** Only warns of a timeout, after which the client goes on with a registration or deregistration. */
-    static void awaitOrContinue(CompletableFuture<Void> request) {
+    /**
+     * Only warns if no server responds, because the client goes on with a registration or deregistration. It does not
+     * wait for a client that has waited in vain already.
+     */
+    static void awaitOrContinue(CompletableFuture<Void> request, RosterClient client) {
+        CompletableFuture<Void> ended = request.exceptionally(failure -> null);
+        while (!request.isDone() && !client.isOffline()) {
+            ended.copy()
+                    .completeOnTimeout(null, OFFLINE_CHECK_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        if (!request.isDone()) {
+            warnOfOutage(Objects.requireNonNullElse(client.serverStatus().lastError(), "no connection"));
+            var unused = request.exceptionally(failure -> {
+                if (!isTimeout(failure)) {
+                    log.warn("the registry has not been updated: {}", failure.getMessage());
+                }
+                return null;
+            });
+            return;
+        }
         try {
             awaitConfirmation(request);
         } catch (RosterException failure) {
             if (!isTimeout(failure)) {
                 throw failure;
             }
-            log.warn("the registry is updated as soon as a server answers: {}", failure.getMessage());
+            warnOfOutage(String.valueOf(failure.getMessage()));
         }
+    }
+
+    private static void warnOfOutage(String cause) {
+        log.warn("the registry is updated as soon as a server answers: {}. {}", cause, Advice.UNREACHABLE);
     }
 
     static boolean isPendingOrAccepted(CompletableFuture<Void> request) {

@@ -3,6 +3,7 @@
 package io.roster.spring;
 
 import io.roster.client.RosterClient;
+import io.roster.client.RosterClientBuilder;
 import io.roster.client.ServerStatus;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,8 +54,13 @@ public final class RosterAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    RosterClient rosterClient(RosterProperties properties, Environment environment) {
-        return properties.connect(RosterProperties.application(Binder.get(environment)));
+    RosterClient rosterClient(
+            RosterProperties properties, Environment environment, ObjectProvider<ConfigImports> imports) {
+        RosterClientBuilder client = properties.client(RosterProperties.application(Binder.get(environment)));
+        if (imports.stream().anyMatch(all -> all.isOffline(properties.server()))) {
+            client.startOffline();
+        }
+        return client.build();
     }
 
     @Bean

@@ -54,4 +54,11 @@ record RosterDiscoveryClient(ServiceLists lists, ServiceNames names, ObjectProvi
         names.checkAccepted();
         return found;
     }
+
+    /** The same without waiting: the names of the last response. */
+    List<String> knownServices() {
+        var unused = names.lookUp(POLL_INTERVAL);
+        names.checkAccepted();
+        return names.names();
+    }
 }

@@ -93,16 +93,16 @@ record RosterProperties(
         return binder.bind("spring.application.name", String.class).orElse("");
     }
 
-    RosterClient connect(String application) {
-        return connect(application, cache.path());
+    RosterClientBuilder client(String application) {
+        return client(application, cache.path());
     }
 
     /** With its own cache: a read by the application must not save a content that the import has rejected. */
     RosterClient connectForImports(String application) {
-        return connect(application, cache.path().resolve("imports"));
+        return client(application, cache.path().resolve("imports")).build();
     }
 
-    private RosterClient connect(String application, Path cacheDirectory) {
+    private RosterClientBuilder client(String application, Path cacheDirectory) {
         if (server.isEmpty()) {
             throw new SetupException(
                     "roster.server is not set (expected: an address, such as 127.0.0.1:8848)",
@@ -131,7 +131,7 @@ record RosterProperties(
         if (cache.enabled()) {
             client.localCache(cacheDirectory).cacheSecrets(cache.secrets());
         }
-        return client.build();
+        return client;
     }
 
     /** Without the secrets. */

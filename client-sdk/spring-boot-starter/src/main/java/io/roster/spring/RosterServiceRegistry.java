@@ -38,12 +38,12 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
 
     @Override
     public void register(Registration registration) {
-        Responses.awaitOrContinue(add(registration));
+        Responses.awaitOrContinue(add(registration), client);
     }
 
     @Override
     public void deregister(Registration registration) {
-        Responses.awaitOrContinue(remove(registration));
+        Responses.awaitOrContinue(remove(registration), client);
     }
 
     /** Fails without the server's confirmation: a stop hook must not assume that the calls have ended. */

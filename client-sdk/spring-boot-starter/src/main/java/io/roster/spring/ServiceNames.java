@@ -25,7 +25,7 @@ final class ServiceNames {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceNames.class);
 
-    /** How long a lookup waits if it has earlier names. A Kubernetes probe times out after a second by default. */
+    /** How long a lookup waits if it has earlier names. */
     private static final long MAX_WAIT_MS = 500;
 
     private final RosterClient client;
@@ -53,12 +53,13 @@ final class ServiceNames {
 
     /** @param interval how soon the caller needs to learn of later changes; the server does not push names */
     synchronized CompletableFuture<List<String>> lookUp(Duration interval) {
+        boolean isFirst = pollInterval == null || known == null;
         if (pollInterval == null || interval.compareTo(pollInterval) < 0) {
             pollInterval = interval;
         }
         send();
         CompletableFuture<List<String>> names = request.thenApply(unused -> names());
-        return known == null ? names : names.completeOnTimeout(names(), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+        return isFirst ? names : names.completeOnTimeout(names(), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Throws the client's exception if the last request was rejected. */
@@ -80,11 +81,13 @@ final class ServiceNames {
         return changes + lists.changes();
     }
 
-    private synchronized List<String> names() {
+    /** Those of the last response. */
+    synchronized List<String> names() {
         return known == null ? List.of() : List.copyOf(known);
     }
 
-    private synchronized void send() {
+    /** Asks the server in the background, unless a request is under way. */
+    synchronized void send() {
         if (request.isDone()) {
             requestedAtNs = System.nanoTime();
             request = client.getServicesAsync("").thenAccept(this::onResponse).exceptionally(failure -> {

@@ -135,7 +135,10 @@ class CloudContractsTest {
             assertThat(listed.metadata()).containsEntry("management.context-path", "/actuator");
             assertThat("" + listed.port()).isEqualTo(context.getEnvironment().getProperty("local.server.port"));
             assertThat(context.getBean(Registration.class).getUri()).hasToString("http://127.0.0.1:" + listed.port());
-            assertThat(get(port, "/actuator/health/discoveryComposite").body()).contains("UP", "managed");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(get(port, "/actuator/health/discoveryComposite")
+                                    .body())
+                            .contains("UP", "managed"));
 
             assertThat(setStatus(port, "DONW")).isGreaterThanOrEqualTo(400);
             assertThat(get(port, STATUS).body()).contains("UP");
