@@ -20,7 +20,8 @@ final class Advice extends RuntimeException {
 
     /** The client keeps trying after each of these, so they all end as a timeout. */
     static final String UNREACHABLE = "Check that a server is running, and check roster.server and roster.timeout."
-            + " If the server uses TLS, set roster.tls-ca. If the last error is UNAUTHENTICATED, check "
+            + " If the server uses TLS, set roster.tls-ca; for a client certificate, set roster.ssl.bundle."
+            + " If the last error is UNAUTHENTICATED, check "
             + CREDENTIALS;
 
     /** By the last word of {@link RosterException#field}. */
@@ -31,7 +32,7 @@ final class Advice extends RuntimeException {
             Map.entry("timeout", "roster.timeout"),
             Map.entry("gracePeriod", "roster.grace-period"),
             Map.entry("tokenFile", "roster.token-file"),
-            Map.entry("tls", "roster.tls-ca"),
+            Map.entry("tls", "roster.tls-ca and roster.ssl.bundle"),
             Map.entry("labels", "roster.labels"),
             Map.entry("ip", "roster.instance.ip"),
             Map.entry("port", "roster.instance.port"),

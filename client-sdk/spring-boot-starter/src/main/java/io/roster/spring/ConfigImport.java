@@ -39,21 +39,22 @@ final class ConfigImport
     static final class Location extends ConfigDataResource {
 
         private final RosterProperties properties;
-        private final String application;
+        private final ClientFactory factory;
         private final @Nullable ConfigImports imports;
         private final ConfigName name;
         private final boolean isOptional;
 
         private Location(Binder binder, ConfigName name, boolean isOptional) {
             this.properties = RosterProperties.of(binder);
-            this.application = RosterProperties.application(binder);
-            this.imports = ImportLifecycle.find(binder);
+            this.factory = new ClientFactory(
+                    properties, RosterProperties.application(binder), new PropertiesConnectionDetails(binder, null));
+            this.imports = properties.enabled() ? ImportLifecycle.find(binder) : null;
             this.name = name;
             this.isOptional = isOptional;
         }
 
         private ImportedConfig in(ConfigImports all) {
-            return all.open(name, properties, application);
+            return all.open(name, factory);
         }
 
         @Override
@@ -131,6 +132,10 @@ final class ConfigImport
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Location location) {
+        if (!location.properties.enabled()) {
+            log.info("skipping " + location + ", because roster.enabled is false");
+            return new ConfigData(List.of());
+        }
         if (location.imports != null) {
             return load(location, location.in(location.imports));
         }

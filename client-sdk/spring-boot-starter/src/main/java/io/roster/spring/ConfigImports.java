@@ -4,6 +4,7 @@ package io.roster.spring;
 
 import io.roster.client.ConfigName;
 import io.roster.client.RosterClient;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
@@ -24,33 +26,43 @@ final class ConfigImports implements AutoCloseable {
             List<String> servers,
             @Nullable String user,
             @Nullable String token,
-            @Nullable String tokenFile) {}
+            @Nullable Path tokenFile) {}
 
     private final Map<Login, RosterClient> clients = new HashMap<>();
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
     private volatile Runnable onDelivery = () -> {};
 
+    /** Null until the application is ready. */
+    private volatile @Nullable RosterConnectionDetails ofContext;
+
     /** Returns an import; a new one subscribes in the background. */
-    synchronized ImportedConfig open(ConfigName name, RosterProperties properties, String application) {
+    synchronized ImportedConfig open(ConfigName name, ClientFactory factory) {
         return imports.computeIfAbsent(name, absent -> {
             ImportedConfig added = new ImportedConfig(name, () -> onDelivery.run());
-            subscribe(added, properties, application);
+            subscribe(added, factory);
             return added;
         });
     }
 
-    /** Runs a task now and after each delivery. The properties are the final ones: tests set the server late. */
-    synchronized void follow(RosterProperties properties, String application, Runnable task) {
+    /** Runs a task now and after each delivery. The connection is the final one: tests set the server late. */
+    synchronized void follow(ClientFactory factory, Runnable task) {
+        ofContext = factory.details();
         onDelivery = task;
-        imports.values().forEach(each -> subscribe(each, properties, application));
+        imports.values().forEach(each -> subscribe(each, factory));
         task.run();
     }
 
-    private void subscribe(ImportedConfig config, RosterProperties properties, String application) {
-        Login login = new Login(properties.server(), properties.user(), properties.token(), properties.tokenFile());
+    private void subscribe(ImportedConfig config, ClientFactory factory) {
+        RosterConnectionDetails details = factory.details();
+        Login login = new Login(details.getServers(), details.getUser(), details.getToken(), details.getTokenFile());
         config.subscribe(
-                properties.server(),
-                () -> clients.computeIfAbsent(login, absent -> properties.connectForImports(application)));
+                login.servers(),
+                () -> clients.computeIfAbsent(login, absent -> factory.forImports(this::renewedBundle)));
+    }
+
+    private @Nullable SslBundle renewedBundle() {
+        RosterConnectionDetails details = ofContext;
+        return details == null ? null : details.getSslBundle();
     }
 
     /** Whether the imports have waited for these servers in vain, and still have no connection. */

@@ -19,8 +19,7 @@ final class ConfigWatcher implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigWatcher.class);
 
-    private final RosterProperties properties;
-    private final String application;
+    private final ClientFactory factory;
     private final ConfigurableApplicationContext context;
     private final Ciphertext ciphertext;
 
@@ -45,12 +44,11 @@ final class ConfigWatcher implements AutoCloseable {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
-    ConfigWatcher(RosterProperties properties, String application, ConfigurableApplicationContext context) {
-        this.properties = properties;
-        this.application = application;
+    ConfigWatcher(ClientFactory factory, ConfigurableApplicationContext context) {
+        this.factory = factory;
         this.context = context;
-        this.ciphertext =
-                new Ciphertext(context.getEnvironment(), properties.config().ciphertext());
+        this.ciphertext = new Ciphertext(
+                context.getEnvironment(), factory.properties().config().ciphertext());
     }
 
     /** Returns false if there will be nothing to watch. Any thread. */
@@ -64,8 +62,7 @@ final class ConfigWatcher implements AutoCloseable {
         Object lock = refreshLock == null ? new Object() : refreshLock;
         RestartNeeds needs = new RestartNeeds(context, refresh, imports.all());
         imports.follow(
-                properties,
-                application,
+                factory,
                 () -> thread.execute(() -> {
                     synchronized (lock) {
                         updateAll(imports, needs);

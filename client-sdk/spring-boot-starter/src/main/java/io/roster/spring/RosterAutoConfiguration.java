@@ -6,19 +6,22 @@ import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
 import io.roster.client.ServerStatus;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -36,14 +39,20 @@ public final class RosterAutoConfiguration {
 
     RosterAutoConfiguration() {}
 
-    /** Also finds a list in YAML, which is no single property. */
-    static final class HasServer implements Condition {
+    /** It binds the properties, because a list in YAML is no single property. It runs when the other beans are known. */
+    static final class HasServer implements ConfigurationCondition {
+
+        @Override
+        public ConfigurationPhase getConfigurationPhase() {
+            return ConfigurationPhase.REGISTER_BEAN;
+        }
 
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata unused) {
-            return !RosterProperties.of(Binder.get(context.getEnvironment()))
-                    .server()
-                    .isEmpty();
+            RosterProperties properties = RosterProperties.of(Binder.get(context.getEnvironment()));
+            String[] details = Objects.requireNonNull(context.getBeanFactory())
+                    .getBeanNamesForType(RosterConnectionDetails.class, true, false);
+            return properties.enabled() && (!properties.server().isEmpty() || details.length > 0);
         }
     }
 
@@ -53,11 +62,22 @@ public final class RosterAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+    RosterConnectionDetails rosterConnectionDetails(Environment environment, ObjectProvider<SslBundles> bundles) {
+        return new PropertiesConnectionDetails(Binder.get(environment), bundles.getIfAvailable());
+    }
+
+    @Bean
+    ClientFactory rosterClientFactory(
+            RosterProperties properties, Environment environment, RosterConnectionDetails details) {
+        return new ClientFactory(properties, RosterProperties.application(Binder.get(environment)), details);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
-    RosterClient rosterClient(
-            RosterProperties properties, Environment environment, ObjectProvider<ConfigImports> imports) {
-        RosterClientBuilder client = properties.client(RosterProperties.application(Binder.get(environment)));
-        if (imports.stream().anyMatch(all -> all.isOffline(properties.server()))) {
+    RosterClient rosterClient(ClientFactory factory, ObjectProvider<ConfigImports> imports) {
+        RosterClientBuilder client = factory.forApplication();
+        if (imports.stream().anyMatch(all -> all.isOffline(factory.details().getServers()))) {
             client.startOffline();
         }
         return client.build();
@@ -80,9 +100,8 @@ public final class RosterAutoConfiguration {
     }
 
     @Bean
-    ConfigWatcher rosterConfigWatcher(RosterProperties properties, ConfigurableApplicationContext context) {
-        return new ConfigWatcher(
-                properties, RosterProperties.application(Binder.get(context.getEnvironment())), context);
+    ConfigWatcher rosterConfigWatcher(ClientFactory factory, ConfigurableApplicationContext context) {
+        return new ConfigWatcher(factory, context);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import io.roster.client.RosterClient;
-import io.roster.client.RosterClientBuilder;
 import io.roster.client.ServiceName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +14,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties that begin with {@code roster}.
  *
+ * @param enabled whether the starter does anything; if not, it also skips the imports
  * @param server the addresses of the servers
  * @param group that of this application's service, of those that it calls, and of its configurations
  */
 record RosterProperties(
+        @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> server,
         @DefaultValue("public") String namespace,
         @DefaultValue(ServiceName.DEFAULT_GROUP) String group,
@@ -30,10 +30,18 @@ record RosterProperties(
         @Nullable String token,
         @Nullable String tokenFile,
         @Nullable String tlsCa,
+        @DefaultValue Ssl ssl,
         @DefaultValue Map<String, String> labels,
         @DefaultValue Own instance,
         @DefaultValue Cache cache,
         @DefaultValue Imports config) {
+
+    /**
+     * Those that begin with {@code roster.ssl}.
+     *
+     * @param bundle the name of one of Spring's SSL bundles
+     */
+    record Ssl(@Nullable String bundle) {}
 
     /**
      * Those that begin with {@code roster.instance}. Kubernetes sets {@code ROSTER_PORT} to a URL, so no property may have that name.
@@ -91,47 +99,6 @@ record RosterProperties(
 
     static String application(Binder binder) {
         return binder.bind("spring.application.name", String.class).orElse("");
-    }
-
-    RosterClientBuilder client(String application) {
-        return client(application, cache.path());
-    }
-
-    /** With its own cache: a read by the application must not save a content that the import has rejected. */
-    RosterClient connectForImports(String application) {
-        return client(application, cache.path().resolve("imports")).build();
-    }
-
-    private RosterClientBuilder client(String application, Path cacheDirectory) {
-        if (server.isEmpty()) {
-            throw new SetupException(
-                    "roster.server is not set (expected: an address, such as 127.0.0.1:8848)",
-                    "Set roster.server, or write the imports as optional:roster:NAME.");
-        }
-        RosterClientBuilder client = RosterClient.builder()
-                .servers(server.toArray(String[]::new))
-                .app(application)
-                .namespace(namespace)
-                .timeout(timeout)
-                .gracePeriod(gracePeriod);
-        labels.forEach(client::label);
-        if (user != null) {
-            client.credentials(user, password);
-        }
-        if (token != null) {
-            client.token(token);
-        }
-        // The variable ROSTER_TOKEN_FILE may be set for the command line, so other credentials take precedence.
-        if (user == null && token == null && tokenFile != null && !tokenFile.isBlank()) {
-            client.tokenFile(Path.of(tokenFile));
-        }
-        if (tlsCa != null) {
-            client.tls(Path.of(tlsCa));
-        }
-        if (cache.enabled()) {
-            client.localCache(cacheDirectory).cacheSecrets(cache.secrets());
-        }
-        return client;
     }
 
     /** Without the secrets. */

@@ -163,6 +163,17 @@ class CloudContractsTest {
     }
 
     @Test
+    void aDisabledStarterHasNoBeansAndSkipsRequiredImports(CapturedOutput output) {
+        try (var context = application("off", "roster.enabled=false", "spring.config.import=roster:missing.yaml")
+                .run()) {
+            assertThat(context.getBeanDefinitionNames())
+                    .noneMatch(name -> name.contains("roster") && !name.contains("io.roster.it."));
+            assertThat(operator.getAllInstances("off")).isEmpty();
+            assertThat(output).doesNotContain("ignores the property roster.enabled");
+        }
+    }
+
+    @Test
     void withoutAutoRegistrationTheApplicationRegistersItselfAndOthers() {
         try (var context = application("manual", "spring.cloud.service-registry.auto-registration.enabled=false")
                 .run()) {
@@ -248,6 +259,7 @@ class CloudContractsTest {
         "roster.instance.port=70000, INVALID_ARGUMENT, Check roster.instance.port.",
         "roster.server=a:b, INVALID_ARGUMENT, Check roster.server.",
         "roster.tls-ca=missing.pem, INVALID_ARGUMENT, Check roster.tls-ca",
+        "roster.ssl.bundle=none, roster.ssl.bundle: none, spring.ssl.bundle.pem",
         "roster.token-file=missing, INVALID_ARGUMENT, Check roster.token-file.",
         "roster.timeout=0, INVALID_ARGUMENT, Check roster.timeout.",
         "roster.instance.network-interface=none7, roster.instance.network-interface: none7, Correct",
