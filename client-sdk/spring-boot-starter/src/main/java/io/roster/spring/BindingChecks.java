@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,8 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.InstanceSupplier;
+import org.springframework.beans.factory.support.RegisteredBean;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -33,6 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.ThrowingSupplier;
 
 /**
  * Checks whether the environment fits the application's {@code @ConfigurationProperties} and {@code @Value}s, without
@@ -117,10 +121,20 @@ final class BindingChecks {
             // Spring's own supplier uses the application's converters and validators.
             if (context.getBeanFactory().getBeanDefinition(bean.getName()) instanceof AbstractBeanDefinition definition
                     && definition.getInstanceSupplier() != null) {
-                var unused = definition.getInstanceSupplier().get();
+                create(bean.getName(), definition.getInstanceSupplier());
             }
         } else {
             bindCopy(bean.getName(), ClassUtils.getUserClass(bean.getInstance()));
+        }
+    }
+
+    /** The supplier that Spring AOT generates must be told its bean. */
+    private void create(String name, Supplier<?> supplier) {
+        if (supplier instanceof InstanceSupplier<?> generated) {
+            RegisteredBean bean = RegisteredBean.of(context.getBeanFactory(), name);
+            var unused = ThrowingSupplier.of(() -> generated.get(bean)).get();
+        } else {
+            var unused = supplier.get();
         }
     }
 

@@ -84,6 +84,6 @@ final class CloudConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients")
-    @LoadBalancerClients(defaultConfiguration = PushedInstances.Default.class)
+    @LoadBalancerClients(defaultConfiguration = RosterLoadBalancerConfiguration.class)
     static class LoadBalancing {}
 }

@@ -50,7 +50,8 @@ final class ConfigImport
                     properties, RosterProperties.application(binder), new PropertiesConnectionDetails(binder, null));
             this.imports = properties.enabled() ? ImportLifecycle.find(binder) : null;
             this.name = name;
-            this.isOptional = isOptional;
+            // A build machine need not reach the servers.
+            this.isOptional = isOptional || Aot.isBuilding();
         }
 
         private ImportedConfig in(ConfigImports all) {

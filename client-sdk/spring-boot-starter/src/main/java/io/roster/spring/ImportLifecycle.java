@@ -77,7 +77,10 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         if (imports == null || !event.getSpringApplication().equals(application)) {
             return;
         }
-        if (event instanceof ApplicationPreparedEvent prepared) {
+        if (event instanceof ApplicationPreparedEvent && Aot.isBuilding()) {
+            // No further event follows, and a rollout would take the end of the process for a crash.
+            close(id);
+        } else if (event instanceof ApplicationPreparedEvent prepared) {
             attach(id, imports, prepared.getApplicationContext());
             checkCiphertext(imports, prepared.getApplicationContext().getEnvironment());
         } else if (event instanceof ApplicationStartedEvent started
