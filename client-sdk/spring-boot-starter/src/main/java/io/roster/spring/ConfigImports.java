@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.ssl.SslBundle;
@@ -30,6 +31,7 @@ final class ConfigImports implements AutoCloseable {
 
     private final Map<Login, RosterClient> clients = new HashMap<>();
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
+    private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
     /** Null until the application is ready. */
@@ -38,7 +40,7 @@ final class ConfigImports implements AutoCloseable {
     /** Returns an import; a new one subscribes in the background. */
     synchronized ImportedConfig open(ConfigName name, ClientFactory factory) {
         return imports.computeIfAbsent(name, absent -> {
-            ImportedConfig added = new ImportedConfig(name, () -> onDelivery.run());
+            ImportedConfig added = new ImportedConfig(name, rejections, () -> onDelivery.run());
             subscribe(added, factory);
             return added;
         });
@@ -74,6 +76,11 @@ final class ConfigImports implements AutoCloseable {
 
     synchronized List<ImportedConfig> all() {
         return List.copyOf(imports.values());
+    }
+
+    /** How many versions the application has reported as rejected. */
+    long rejections() {
+        return rejections.sum();
     }
 
     synchronized void remove(ImportedConfig config) {

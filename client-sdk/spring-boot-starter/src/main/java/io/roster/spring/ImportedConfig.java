@@ -9,10 +9,13 @@ import io.roster.client.ConfigName;
 import io.roster.client.Configs;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
+import io.roster.client.ServerStatus;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +42,26 @@ final class ImportedConfig {
         }
     }
 
+    /**
+     * What an operator may see; never the content.
+     *
+     * @param revision that with which the content in use has arrived; 0 without one
+     * @param rejection why the last version is not in use
+     * @param cacheAge set while the content is from the local cache
+     */
+    record Status(
+            String name,
+            boolean isConnected,
+            boolean isRead,
+            long revision,
+            boolean isCanary,
+            Optional<String> rejection,
+            Optional<Duration> cacheAge,
+            List<String> restartProperties,
+            List<String> sealedProperties) {}
+
     private final ConfigName name;
+    private final LongAdder rejections;
     private final Runnable onDelivery;
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private @Nullable Subscription subscription;
@@ -47,6 +69,9 @@ final class ImportedConfig {
     private @Nullable Delivery inUse;
     private @Nullable String rejection;
     private @Nullable Delivery rejected;
+
+    /** A rejection is sent again with each retry, but counted once. */
+    private @Nullable Delivery counted;
 
     /** The last content that was applied and is no canary. */
     private @Nullable Delivery stable;
@@ -58,8 +83,9 @@ final class ImportedConfig {
     private boolean hasSeenSecrets;
     private int reads;
 
-    ImportedConfig(ConfigName name, Runnable onDelivery) {
+    ImportedConfig(ConfigName name, LongAdder rejections, Runnable onDelivery) {
         this.name = name;
+        this.rejections = rejections;
         this.onDelivery = onDelivery;
     }
 
@@ -76,7 +102,7 @@ final class ImportedConfig {
                 return;
             }
             try {
-                subscription = new Subscription(servers, client.get().configs());
+                subscription = new Subscription(servers, client.get());
                 subscription.thread.start();
             } catch (SetupException noServer) {
                 first.completeExceptionally(noServer);
@@ -193,14 +219,38 @@ final class ImportedConfig {
         if (sealedProperties.isEmpty()) {
             inUse.acknowledgement().needsRestart(restartProperties);
         } else {
-            inUse.acknowledgement().rejected("the application runs with " + Ciphertext.describe(sealedProperties));
+            sendRejection(inUse, "the application runs with " + Ciphertext.describe(sealedProperties));
         }
     }
 
     synchronized void reject(Delivery delivery, String reason) {
         rejection = "revision " + delivery.config().map(Config::revision).orElse(0L) + " was rejected: " + reason;
         rejected = delivery;
+        sendRejection(delivery, reason);
+    }
+
+    private synchronized void sendRejection(Delivery delivery, String reason) {
+        if (!delivery.equals(counted)) {
+            counted = delivery;
+            rejections.increment();
+        }
         delivery.acknowledgement().rejected(reason);
+    }
+
+    synchronized Status status() {
+        Optional<Subscription> current = Optional.ofNullable(subscription);
+        Optional<Delivery> used = Optional.ofNullable(inUse);
+        return new Status(
+                toString(),
+                current.filter(each -> each.client.serverStatus().state() == ServerStatus.State.CONNECTED)
+                        .isPresent(),
+                used.isPresent(),
+                used.flatMap(Delivery::config).map(Config::revision).orElse(0L),
+                used.filter(Delivery::isCanary).isPresent(),
+                Optional.ofNullable(rejection),
+                current.flatMap(each -> each.configs.cacheAge(name)),
+                restartProperties,
+                sealedProperties);
     }
 
     /** Why the application may not have the server's content. */
@@ -240,12 +290,14 @@ final class ImportedConfig {
     private final class Subscription implements AcknowledgingConfigListener {
 
         private final List<String> servers;
+        private final RosterClient client;
         private final Configs configs;
         private final Thread thread = new Thread(this::subscribeUntilDone, "roster-import");
 
-        Subscription(List<String> servers, Configs configs) {
+        Subscription(List<String> servers, RosterClient client) {
             this.servers = servers;
-            this.configs = configs;
+            this.client = client;
+            this.configs = client.configs();
             thread.setDaemon(true);
         }
 

@@ -26,7 +26,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** The beans of Roster. Those for Spring Cloud and for the actuator exist if the application has these libraries. */
+/** The beans of Roster. Those for Spring Cloud, Micrometer and the actuator exist if the application has these libraries. */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",
@@ -111,6 +111,31 @@ public final class RosterAutoConfiguration {
         @Bean
         CheckedRefresh rosterCheckedRefresh(ConfigurableApplicationContext context) {
             return new CheckedRefresh(context);
+        }
+    }
+
+    @Bean
+    ClientState rosterClientState(RosterClient client, ObjectProvider<ConfigImports> imports) {
+        return new ClientState(client, imports.getIfAvailable());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+    static class Metrics {
+
+        @Bean
+        RosterMetrics rosterMetrics(ClientState state) {
+            return new RosterMetrics(state);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+    static class Actuator {
+
+        @Bean
+        RosterEndpoint rosterEndpoint(ClientState state) {
+            return new RosterEndpoint(state);
         }
     }
 

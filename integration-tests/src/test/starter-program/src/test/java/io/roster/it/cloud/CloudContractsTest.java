@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
@@ -149,6 +151,44 @@ class CloudContractsTest {
 
             assertThat(setStatus(port, "UP")).isBetween(200, 204);
             assertThat(operator.getAllInstances("managed")).containsExactly(listed);
+        }
+    }
+
+    @Test
+    void theEndpointAndTheMetricsShowImportsAndSubscriptions() throws Exception {
+        long revision = operator.configs().publish("observed.yaml", "greeting: unseen-content");
+        try (var context = webApplication(
+                        "observed",
+                        "spring.config.import=roster:observed.yaml",
+                        "spring.cloud.refresh.enabled=false",
+                        "management.endpoints.web.exposure.include=roster")
+                .run()) {
+            String port = context.getEnvironment().getProperty("local.server.port");
+            MeterRegistry meters = context.getBean(MeterRegistry.class);
+            assertThat(context.getBean(DiscoveryClient.class).getInstances("observed"))
+                    .hasSize(1);
+            assertThat(meters.get("roster.client.connected").gauge().value()).isEqualTo(1);
+            assertThat(meters.get("roster.client.cache.age").timeGauge().value())
+                    .isZero();
+            assertThat(meters.get("roster.client.config.rejections")
+                            .functionCounter()
+                            .count())
+                    .isZero();
+
+            operator.configs().publish("observed.yaml", "a: [1");
+            Gauge rejected = meters.get("roster.client.config.problems")
+                    .tag("problem", "rejected")
+                    .gauge();
+            await().atMost(TIMEOUT).until(() -> rejected.value() == 1);
+
+            assertThat(meters.get("roster.client.config.rejections")
+                            .functionCounter()
+                            .count())
+                    .isEqualTo(1);
+            assertThat(get(port, "/actuator/roster").body())
+                    .contains(
+                            "CONNECTED", "observed.yaml", "\"revision\":" + revision, "was rejected", "\"instances\":1")
+                    .doesNotContain("unseen-content");
         }
     }
 

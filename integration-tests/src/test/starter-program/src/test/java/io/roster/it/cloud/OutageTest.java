@@ -4,6 +4,7 @@ package io.roster.it.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.roster.client.RosterClient;
 import io.roster.junit.RosterExtension;
 import java.net.URI;
@@ -62,6 +63,13 @@ class OutageTest {
                     .hasSize(1);
             assertThat(get(context, "health/readiness")).contains("UP");
             assertThat(get(context, "health")).contains("stale: from the local cache");
+
+            MeterRegistry meters = context.getBean(MeterRegistry.class);
+            assertThat(meters.get("roster.client.connected").gauge().value()).isZero();
+            assertThat(meters.get("roster.client.cache.age").timeGauge().value())
+                    .isPositive();
+            assertThat(meters.get("roster.client.lists.stale").gauge().value()).isEqualTo(1);
+            assertThat(get(context, "roster")).contains("CONNECTING", "cacheAgeSeconds");
         }
     }
 
