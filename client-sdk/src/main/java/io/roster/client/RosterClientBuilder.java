@@ -175,11 +175,15 @@ public final class RosterClientBuilder {
      */
     public RosterClientBuilder tls(Supplier<KeyManager[]> keys, Supplier<TrustManager[]> trust) {
         // A context of its own for each connection: a resumed TLS session would keep the former certificate.
-        ChannelFactory tls = address -> ChannelFactory.secured(TlsChannelCredentials.newBuilder()
-                        .keyManager(keys.get())
-                        .trustManager(trust.get())
-                        .build())
-                .open(address);
+        ChannelFactory tls = address -> {
+            TlsChannelCredentials.Builder credentials =
+                    TlsChannelCredentials.newBuilder().trustManager(trust.get());
+            KeyManager[] own = keys.get();
+            if (own.length > 0) {
+                credentials.keyManager(own);
+            }
+            return ChannelFactory.secured(credentials.build()).open(address);
+        };
         try {
             tls.open(new ServerAddress("127.0.0.1", 1)).shutdownNow();
             certificateOwner = owners(keys.get());
