@@ -8,6 +8,8 @@ import com.nimbusds.jose.jwk.JWKSet;
 import io.roster.server.security.files.SettingFiles;
 import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.security.oidc.Issuer;
+import io.roster.server.security.oidc.ProviderClient;
+import io.roster.server.security.oidc.ProviderClient.SecretIn;
 import io.roster.server.text.Text;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,6 +26,8 @@ record IssuerEntry(
         @Nullable String caFile,
         @Nullable String clientId,
         @Nullable String clientSecret,
+        @Nullable String deviceClientId,
+        @Nullable String deviceClientSecret,
         @Nullable List<@Nullable String> scopes,
         @Nullable List<@Nullable String> redirectUris,
         @Nullable List<@Nullable ClaimRule> rules) {
@@ -45,12 +49,12 @@ record IssuerEntry(
         IdentityProvider provider = reader.add(name, id, file.present(rules));
         Issuer.Client client = client(file);
         String wanted = nullToEmpty(audience).strip();
-        if (wanted.isEmpty() && client.id().isEmpty()) {
+        if (wanted.isEmpty() && !client.exists()) {
             throw file.unusable(
                     "has no use for the issuer " + name, "clientId for people, audience for applications, or both");
         }
         // An issuer that is never called can have any name.
-        if (id.isEmpty() || keysFile == null || !client.id().isEmpty()) {
+        if (id.isEmpty() || keysFile == null || client.exists()) {
             checkUrl(file, "issuer", id);
         }
         Issuer settings = new Issuer(
@@ -58,7 +62,7 @@ record IssuerEntry(
                 id,
                 wanted,
                 keysFile == null ? null : checkedKeys(reader.path(keysFile)),
-                caFile == null ? null : reader.sockets(caFile),
+                caFile == null ? null : checkedCa(reader, caFile),
                 client);
         if (!reader.directory().addIssuer(new TrustedIssuer(settings, provider))) {
             throw file.unusable("has the issuer and audience of " + name + " twice", "another audience for each entry");
@@ -67,8 +71,10 @@ record IssuerEntry(
 
     private Issuer.Client client(UsersFile file) throws UnusableFileException {
         String id = nullToEmpty(clientId).strip();
-        if (id.isEmpty() && (clientSecret != null || scopes != null || redirectUris != null)) {
-            throw file.unusable("has no clientId for " + name, "one beside clientSecret, scopes and redirectUris");
+        if (id.isEmpty()
+                && (clientSecret != null || deviceClientId != null || scopes != null || redirectUris != null)) {
+            throw file.unusable(
+                    "has no clientId for " + name, "one beside clientSecret, deviceClientId, scopes and redirectUris");
         }
         List<String> consoles =
                 file.present(redirectUris).stream().map(String::strip).toList();
@@ -80,11 +86,25 @@ record IssuerEntry(
                         "the console's URL, ending in /ui/");
             }
         }
+        // In the body, Dex 2.45 would pass this secret on to whoever starts a device login: verifyUserCode in its
+        // server/deviceflowhandlers.go. Other providers accept only the method that the client is registered with.
+        ProviderClient console =
+                new ProviderClient(id, nullToEmpty(clientSecret).strip(), SecretIn.HEADER);
         return new Issuer.Client(
-                id,
-                nullToEmpty(clientSecret).strip(),
+                console,
+                deviceClient(file, console),
                 scopes == null ? List.of("profile", "email") : file.present(scopes),
                 consoles);
+    }
+
+    private ProviderClient deviceClient(UsersFile file, ProviderClient console) throws UnusableFileException {
+        String id = nullToEmpty(deviceClientId).strip();
+        if (id.isEmpty() && deviceClientSecret != null) {
+            throw file.unusable("has no deviceClientId for " + name, "one beside deviceClientSecret");
+        }
+        return id.isEmpty()
+                ? console
+                : new ProviderClient(id, nullToEmpty(deviceClientSecret).strip(), SecretIn.BODY);
     }
 
     private void checkUrl(UsersFile file, String what, String text) throws UnusableFileException {
@@ -92,6 +112,11 @@ record IssuerEntry(
         if (url == null || url.getQuery() != null || url.getFragment() != null) {
             throw file.unusable("has no valid " + what + " for " + name, Issuer.SECURE_URLS + "; no query");
         }
+    }
+
+    private static Issuer.CaFile checkedCa(ProviderReader reader, String name) throws UnusableFileException {
+        var unused = reader.sockets(name);
+        return () -> reader.sockets(name);
     }
 
     private static Issuer.KeysFile checkedKeys(Path path) throws UnusableFileException {

@@ -85,7 +85,7 @@ public final class Issuers {
         return new Active(
                 issuer,
                 keys,
-                settings.client().id().isEmpty() ? null : new LoginFlows(settings, keys, issuer.claimNames()),
+                settings.client().exists() ? new LoginFlows(settings, keys, issuer.claimNames()) : null,
                 Threads.pool("roster-sso", THREADS, QUEUE, new ThreadPoolExecutor.AbortPolicy()));
     }
 

@@ -9,6 +9,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.oidc.LoginFlows;
 import io.roster.server.security.oidc.LoginFlows.CodeLogin;
+import io.roster.server.security.oidc.ProviderError;
 import io.roster.server.security.oidc.TokenClaims;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.text.ErrorText;
@@ -141,7 +142,7 @@ public final class SingleSignOn {
             }
             String error = callback.get("error");
             if (error != null) {
-                throw flows.rejected(error);
+                throw flows.rejected(List.of(new ProviderError(error, callback.getOrDefault("error_description", ""))));
             }
             return logIn(issuer, flows.finishCode(login, checked("code", callback.getOrDefault("code", ""))), host);
         });

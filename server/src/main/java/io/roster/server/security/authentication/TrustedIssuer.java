@@ -32,12 +32,17 @@ record TrustedIssuer(Issuer settings, IdentityProvider provider) {
     /** See {@link IdentityProvider#principal}. */
     Principal principal(TokenClaims claims) {
         String found = claimNames().stream()
-                .map(name -> "the claim " + name + " is " + shown(name, claims.values(name)))
+                .map(name -> "the claim " + name + " is " + shown(name, claims))
                 .collect(Collectors.joining(", "));
         return provider.principal(claims.subject(), rule -> claims.has(rule.claim(), rule.value()), found);
     }
 
-    private static String shown(String claim, List<String> values) {
+    private static String shown(String claim, TokenClaims claims) {
+        List<String> values = claims.values(claim);
+        if (values.isEmpty() && claims.isElsewhere(claim)) {
+            return "replaced by _claim_names, which Roster does not follow. Entra ID does that above 200 groups (group"
+                    + " overage): use app roles, or send only the groups that are assigned to the application";
+        }
         if (values.isEmpty()) {
             return claim.equals("email") ? "missing or not verified" : "missing";
         }

@@ -75,7 +75,8 @@ record Endpoints(Issuer issuer, Map<String, Object> metadata, long dateMs) {
         request.setConnectTimeout(TIMEOUT_MS);
         request.setReadTimeout(TIMEOUT_MS);
         request.setFollowRedirects(false);
-        request.setSSLSocketFactory(issuer.sockets());
+        Issuer.CaFile caFile = issuer.caFile();
+        request.setSSLSocketFactory(caFile == null ? null : caFile.sockets());
         request.setAccept("application/json, */*");
         HttpURLConnection connection = request.toHttpURLConnection();
         try {

@@ -17,7 +17,6 @@ import io.roster.server.text.Text;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Date;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A JWT that names an issuer. Its claims count only after {@link #verify}. Used by one thread; does not block. */
@@ -43,7 +42,7 @@ public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
      * @throws RegistryException UNAUTHENTICATED, or UNAVAILABLE while its key is looked up
      */
     public JWK verify(String issuer, String audience, IssuerKeys keys) {
-        SignedJWT signed = signed();
+        JWSHeader header = signed().getHeader();
         if (!issuer.equals(claims.getIssuer())) {
             throw invalid("iss", claims.getIssuer(), issuer);
         }
@@ -51,19 +50,31 @@ public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
             throw invalid("aud", claims.getAudience(), audience);
         }
         checkTimes(System.currentTimeMillis());
-        JWSHeader header = signed.getHeader();
-        List<JWK> candidates = keys.find(header);
-        for (JWK key : candidates) {
-            if (isSignedWith(signed, key)) {
-                keys.onVerified(key, issuedMs());
-                return key;
-            }
+        JWK key = signer(keys);
+        if (key != null) {
+            keys.onVerified(key, issuedMs());
+            return key;
         }
-        throw candidates.isEmpty() ? keys.onUnknown(header) : invalid("signature", "wrong", "one of " + issuer);
+        if (keys.find(header).isEmpty()) {
+            throw keys.onUnknown(header);
+        }
+        // The issuer may have a new key with the same ID, or with none (OpenID Connect Core 1.0, section 10.1).
+        keys.fetchSoon();
+        throw invalid("signature", "wrong", "one of " + issuer);
+    }
+
+    /** The known key that has signed this token; null if there is none. */
+    @Nullable
+    JWK signer(IssuerKeys keys) {
+        SignedJWT signed = signed();
+        return keys.find(signed.getHeader()).stream()
+                .filter(key -> isSignedWith(signed, key))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The token, if its algorithm is asymmetric. With HMAC, a public key would be enough to sign. */
-    SignedJWT signed() {
+    private SignedJWT signed() {
         if (jwt instanceof SignedJWT signed) {
             JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
             if (JWSAlgorithm.Family.RSA.contains(algorithm) || JWSAlgorithm.Family.EC.contains(algorithm)) {

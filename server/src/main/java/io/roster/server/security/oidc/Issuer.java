@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param id the claim {@code iss} of its tokens
  * @param audience what the tokens of applications must name; empty if they are not accepted
  * @param keysFile null if the keys come from discovery
- * @param sockets null to trust the JDK's CAs
+ * @param caFile null to trust the JDK's CAs
  */
 public record Issuer(
         String name,
         String id,
         String audience,
         @Nullable KeysFile keysFile,
-        @Nullable SSLSocketFactory sockets,
+        @Nullable CaFile caFile,
         Client client) {
 
     /** What {@link #secureUrl} accepts, for errors. */
@@ -39,17 +39,25 @@ public record Issuer(
         JWKSet read() throws IOException;
     }
 
+    /** A file with the certificates of CAs. */
+    @FunctionalInterface
+    public interface CaFile {
+        /** Reads the file, and makes sockets that trust only its CAs. */
+        SSLSocketFactory sockets() throws IOException;
+    }
+
     /**
      * Roster's registration at the provider.
      *
-     * @param id empty if people cannot log in
-     * @param secret empty for a public client
+     * @param console for the code flow; its ID is empty if people cannot log in
+     * @param device for the device flow; may be the same
      * @param redirectUris the URLs of the console
      */
-    public record Client(String id, String secret, List<String> scopes, List<String> redirectUris) {
-        @Override
-        public String toString() {
-            return id;
+    public record Client(
+            ProviderClient console, ProviderClient device, List<String> scopes, List<String> redirectUris) {
+        /** Whether people can log in. */
+        public boolean exists() {
+            return !console.id().isEmpty();
         }
     }
 

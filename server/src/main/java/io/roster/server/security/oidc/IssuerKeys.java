@@ -110,17 +110,22 @@ public final class IssuerKeys {
     /** Asks for new keys without blocking, and returns the error for the token that needs them. */
     synchronized RegistryException onUnknown(JWSHeader header) {
         String id = Text.shown(String.valueOf(header.getKeyID()));
-        isOutdated = true;
         if (!wanted.contains(id)) {
             wanted.add(id);
         }
-        fetchIfDue();
+        fetchSoon();
         if (searched.contains(id)) {
             return IssuedToken.invalid("kid", id, "a key of " + issuer.name() + " for " + header.getAlgorithm());
         }
         return RegistryException.unavailable("the key " + id + " of " + issuer.name() + " is not known yet; try again"
                         + (problem.isEmpty() ? "" : " (the server's log says why the keys cannot be loaded)"))
                 .retryAfter(1_000);
+    }
+
+    /** Asks for new keys without blocking. */
+    synchronized void fetchSoon() {
+        isOutdated = true;
+        fetchIfDue();
     }
 
     private synchronized void fetchIfDue() {

@@ -2,23 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.oidc;
 
-import com.nimbusds.oauth2.sdk.AuthorizationCode;
-import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
-import com.nimbusds.oauth2.sdk.AuthorizationGrant;
-import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
-import com.nimbusds.oauth2.sdk.TokenRequest;
-import com.nimbusds.oauth2.sdk.auth.ClientAuthentication;
-import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
-import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
-import com.nimbusds.oauth2.sdk.auth.Secret;
-import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationRequest;
 import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationSuccessResponse;
-import com.nimbusds.oauth2.sdk.device.DeviceCode;
-import com.nimbusds.oauth2.sdk.device.DeviceCodeGrant;
-import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import com.nimbusds.oauth2.sdk.id.ClientID;
 import com.nimbusds.oauth2.sdk.id.State;
@@ -32,14 +19,15 @@ import com.nimbusds.openid.connect.sdk.UserInfoRequest;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Text;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +38,14 @@ import org.jspecify.annotations.Nullable;
 public final class LoginFlows {
 
     private static final String DEVICE_ENDPOINT = "device_authorization_endpoint";
+    private static final String TOKEN_ENDPOINT = "token_endpoint";
     private static final String USER_ENDPOINT = "userinfo_endpoint";
 
     private final Issuer issuer;
     private final IssuerKeys keys;
     private final List<String> neededClaims;
-    private final ClientID client;
+    private final ProviderClient console;
+    private final ProviderClient device;
     private final Scope scope;
 
     /** Fetched again when a login starts, so that users are not sent to a provider that is down. */
@@ -91,7 +81,8 @@ public final class LoginFlows {
         this.issuer = issuer;
         this.keys = keys;
         this.neededClaims = neededClaims;
-        this.client = new ClientID(issuer.client().id());
+        this.console = issuer.client().console();
+        this.device = issuer.client().device();
         this.scope = Scope.parse("openid " + String.join(" ", issuer.client().scopes()));
     }
 
@@ -100,7 +91,7 @@ public final class LoginFlows {
         return run(
                 null,
                 endpoints -> new AuthenticationRequest.Builder(
-                                ResponseType.CODE, scope, client, URI.create(login.redirectUri()))
+                                ResponseType.CODE, scope, new ClientID(console.id()), URI.create(login.redirectUri()))
                         .endpointURI(endpoints.url("authorization_endpoint"))
                         .state(new State(login.state()))
                         .nonce(new Nonce(login.nonce()))
@@ -111,9 +102,22 @@ public final class LoginFlows {
 
     /** Redeems a code. The provider accepts each code once. */
     public TokenClaims finishCode(CodeLogin login, String code) {
-        AuthorizationGrant grant = new AuthorizationCodeGrant(
-                new AuthorizationCode(code), URI.create(login.redirectUri()), new CodeVerifier(login.verifier()));
-        return run(discovered, endpoints -> claims(endpoints, redeem(endpoints, grant), login.nonce()));
+        Map<String, String> form = Map.of(
+                "grant_type",
+                "authorization_code",
+                "code",
+                code,
+                "redirect_uri",
+                login.redirectUri(),
+                "code_verifier",
+                login.verifier());
+        return run(discovered, endpoints -> {
+            HTTPResponse response = console.post(endpoints, TOKEN_ENDPOINT, form);
+            if (!response.indicatesSuccess()) {
+                throw rejected(List.of(ProviderError.of(response, console, form)));
+            }
+            return claims(endpoints, response, console.id(), login.nonce());
+        });
     }
 
     /** Starts a device login; FAILED_PRECONDITION if the provider has none. */
@@ -123,34 +127,49 @@ public final class LoginFlows {
                 throw RegistryException.precondition(issuer.name() + " has no device flow (expected: " + DEVICE_ENDPOINT
                         + " in its discovery document)");
             }
-            ClientAuthentication proof = authentication(endpoints);
-            var builder = proof == null
-                    ? new DeviceAuthorizationRequest.Builder(client)
-                    : new DeviceAuthorizationRequest.Builder(proof);
-            HTTPRequest request = builder.endpointURI(endpoints.url(DEVICE_ENDPOINT))
-                    .scope(scope)
-                    .build()
-                    .toHTTPRequest();
-            var started = DeviceAuthorizationSuccessResponse.parse(accepted(endpoints.send(request)));
-            URI page = Objects.requireNonNullElse(started.getVerificationURIComplete(), started.getVerificationURI());
-            return new DeviceLogin(
-                    page.toString(),
-                    started.getUserCode().getValue(),
-                    started.getDeviceCode().getValue(),
-                    started.getInterval(),
-                    started.getLifetime());
+            List<ProviderError> errors = new ArrayList<>();
+            for (DeviceRequests.Start start : DeviceRequests.starts(device, endpoints, scope.toString())) {
+                HTTPResponse response = device.post(endpoints, DEVICE_ENDPOINT, start.form());
+                if (response.indicatesSuccess()) {
+                    return started(response, start.codePrefix());
+                }
+                ProviderError error = ProviderError.of(response, device, start.form());
+                if (!error.code().equals("invalid_request")) {
+                    throw rejected(List.of(error));
+                }
+                errors.add(error);
+            }
+            throw rejected(errors);
         });
+    }
+
+    private static DeviceLogin started(HTTPResponse response, String codePrefix) throws ParseException {
+        var json = response.getBodyAsJSONObject();
+        // Google has its own name for this field.
+        json.computeIfAbsent("verification_uri", name -> json.get("verification_url"));
+        var started = DeviceAuthorizationSuccessResponse.parse(json);
+        URI page = Objects.requireNonNullElse(started.getVerificationURIComplete(), started.getVerificationURI());
+        return new DeviceLogin(
+                page.toString(),
+                started.getUserCode().getValue(),
+                codePrefix + started.getDeviceCode().getValue(),
+                started.getInterval(),
+                started.getLifetime());
     }
 
     /** Asks whether the user has confirmed a device login. */
     public Poll pollDevice(String deviceCode) {
+        Map<String, String> form = DeviceRequests.poll(deviceCode);
         return run(discovered, endpoints -> {
-            HTTPResponse response = redeem(endpoints, new DeviceCodeGrant(new DeviceCode(deviceCode)));
-            return switch (String.valueOf(ErrorObject.parse(response).getCode())) {
-                case "authorization_pending" -> new Poll(null, false);
-                case "slow_down" -> new Poll(null, true);
-                default -> new Poll(claims(endpoints, response, null), false);
-            };
+            HTTPResponse response = device.post(endpoints, TOKEN_ENDPOINT, form);
+            ProviderError error = ProviderError.of(response, device, form);
+            if (error.code().equals("authorization_pending") || error.code().equals("slow_down")) {
+                return new Poll(null, error.code().equals("slow_down"));
+            }
+            if (!response.indicatesSuccess()) {
+                throw rejected(List.of(error));
+            }
+            return new Poll(claims(endpoints, response, device.id(), null), false);
         });
     }
 
@@ -172,60 +191,31 @@ public final class LoginFlows {
         return RegistryException.unavailable(ErrorText.PROVIDER_UNAVAILABLE.of(issuer.name(), reason));
     }
 
-    private HTTPResponse redeem(Endpoints endpoints, AuthorizationGrant grant) throws IOException {
-        URI url = endpoints.url("token_endpoint");
-        ClientAuthentication proof = authentication(endpoints);
-        var request = proof == null
-                ? new TokenRequest.Builder(url, client, grant)
-                : new TokenRequest.Builder(url, proof, grant);
-        return endpoints.send(request.build().toHTTPRequest());
-    }
-
-    /** Null for a public client. */
-    private @Nullable ClientAuthentication authentication(Endpoints endpoints) {
-        if (issuer.client().secret().isEmpty()) {
-            return null;
-        }
-        Secret secret = new Secret(issuer.client().secret());
-        boolean lacksBasic =
-                endpoints.metadata().get("token_endpoint_auth_methods_supported") instanceof List<?> methods
-                        && !methods.contains("client_secret_basic");
-        return lacksBasic ? new ClientSecretPost(client, secret) : new ClientSecretBasic(client, secret);
-    }
-
-    private HTTPResponse accepted(HTTPResponse response) {
-        if (!response.indicatesSuccess()) {
-            // The description is left out: some providers repeat the code in it.
-            throw rejected(Objects.requireNonNullElse(
-                    ErrorObject.parse(response).getCode(), "status " + response.getStatusCode()));
-        }
-        return response;
-    }
-
-    /** The exception for one of the provider's error codes. */
-    public RegistryException rejected(String error) {
+    /** The exception for the provider's errors. */
+    public RegistryException rejected(List<ProviderError> errors) {
+        String reasons = errors.stream().map(ProviderError::shown).distinct().collect(Collectors.joining("; "));
         return RegistryException.of(
-                RegistryException.Code.UNAUTHENTICATED,
-                ErrorText.PROVIDER_REJECTED.of(issuer.name(), Text.shown(error)));
+                RegistryException.Code.UNAUTHENTICATED, ErrorText.PROVIDER_REJECTED.of(issuer.name(), reasons));
     }
 
-    private TokenClaims claims(Endpoints endpoints, HTTPResponse response, @Nullable String nonce)
+    private TokenClaims claims(Endpoints endpoints, HTTPResponse response, String clientId, @Nullable String nonce)
             throws IOException, ParseException {
-        OIDCTokens tokens = OIDCTokenResponse.parse(accepted(response)).getOIDCTokens();
+        OIDCTokens tokens = OIDCTokenResponse.parse(response).getOIDCTokens();
         IssuedToken token = IssuedToken.parse(Objects.requireNonNullElse(tokens.getIDTokenString(), ""));
         if (token == null) {
             throw new IOException("id_token: missing or unreadable (expected: a signed JWT without encryption)");
         }
-        if (keys.find(token.signed().getHeader()).isEmpty()) {
+        // The code is used up, so the login cannot wait for a fetch in the background.
+        if (token.signer(keys) == null) {
             keys.load();
         }
-        var unused = token.verify(issuer.id(), client.getValue(), keys);
+        var unused = token.verify(issuer.id(), clientId, keys);
         Map<String, Object> all = token.claims().toJSONObject();
         if (nonce != null && !nonce.equals(all.get("nonce"))) {
             throw IssuedToken.invalid("nonce", "wrong", "that of this login");
         }
-        if (!client.getValue().equals(all.getOrDefault("azp", client.getValue()))) {
-            throw IssuedToken.invalid("azp", all.get("azp"), client.getValue());
+        if (!clientId.equals(all.getOrDefault("azp", clientId))) {
+            throw IssuedToken.invalid("azp", all.get("azp"), clientId);
         }
         TokenClaims claims = new TokenClaims(all);
         boolean isComplete =

@@ -27,13 +27,19 @@ public record TokenClaims(Map<String, Object> all) {
                 : values(claim).contains(value);
     }
 
+    /** Whether the token only refers to another source for a claim (OpenID Connect Core 1.0, section 5.6.2). */
+    public boolean isElsewhere(String claim) {
+        return all.get("_claim_names") instanceof Map<?, ?> names
+                && names.containsKey(path(claim).get(0));
+    }
+
     /**
      * The values of a claim. An e-mail address counts only if the provider has verified it.
      *
      * @param claim a name, or a path such as {@code /realm_access/roles}
      */
     public List<String> values(String claim) {
-        List<String> path = claim.startsWith("/") ? Splitter.on('/').splitToList(claim.substring(1)) : List.of(claim);
+        List<String> path = path(claim);
         if (path.equals(List.of("email")) && !has("email_verified", "true")) {
             return List.of();
         }
@@ -46,5 +52,9 @@ public record TokenClaims(Map<String, Object> all) {
                 .filter(each -> each instanceof String || each instanceof Number || each instanceof Boolean)
                 .map(String::valueOf)
                 .toList();
+    }
+
+    private static List<String> path(String claim) {
+        return claim.startsWith("/") ? Splitter.on('/').splitToList(claim.substring(1)) : List.of(claim);
     }
 }

@@ -189,6 +189,8 @@ class IssuerTokensTest {
             "audience": "roster"   | "audience": " "       | has no use for the issuer k8s
             "audience"             | "audiences"           | unknown key audiences
             "audience"             | "clientSecret"        | has no clientId for k8s
+            "audience"             | "deviceClientId": "a", "audience" | has no clientId for k8s
+            "audience"             | "clientId": "a", "deviceClientSecret" | has no deviceClientId for k8s
             "audience"             | "clientId"            | has no valid issuer for k8s
             keys.json              | none.json             | does not exist
             keys.json              | users.json            | expected: a JSON Web Key Set

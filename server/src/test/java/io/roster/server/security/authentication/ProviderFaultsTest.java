@@ -38,9 +38,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A provider that hangs or responds as no real one can be made to. SingleSignOnIT has the real one. */
 class ProviderFaultsTest {
@@ -71,8 +75,9 @@ class ProviderFaultsTest {
         provider.setHttpsConfigurator(new HttpsConfigurator(ca.clientContext(ca.issue("CN=provider"))));
         provider.createContext("/.well-known", exchange -> respond(exchange, discovery));
         provider.createContext("/keys", exchange -> {
+            String present = keys;
             keyFetches.incrementAndGet();
-            respond(exchange, keys);
+            respond(exchange, present);
         });
         users = Files.writeString(folder.resolve("users.json"), """
                 {"users": [{"name": "operator", "password": "%s"}],
@@ -125,6 +130,42 @@ class ProviderFaultsTest {
 
         eventually(() -> assertRejected(token("unknown0"), "kid: unknown0"));
         assertThat(keyFetches).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "first")
+    void aNewKeyWithTheSameIdOrNoneCausesOneFetchInFiveSeconds(@Nullable String keyId) throws Exception {
+        // A token that arrives before the first keys asks for another fetch. That one must not find the new key.
+        assertRejected(token("first"), "try again");
+        String old = startAndAwaitKeys();
+        nowMs.addAndGet(5_000);
+        eventually(() -> assertThat(keyFetches).hasValue(2));
+        ECKey next = new ECKeyGenerator(Curve.P_256).keyID(keyId).generate();
+        keys = new JWKSet(next).toString();
+        String token = token(keyId, next);
+        nowMs.addAndGet(5_000);
+
+        eventually(() -> access.authenticator().authenticateToken(token));
+
+        for (int i = 0; i < 20; i++) {
+            assertThatThrownBy(() -> access.authenticator().authenticateToken(old));
+        }
+        assertThat(keyFetches).hasValue(3);
+    }
+
+    @Test
+    void aNewCaNeedsNoChangeOfTheUsersFile() throws Exception {
+        TestCertificates next = new TestCertificates("next");
+        provider.setHttpsConfigurator(new HttpsConfigurator(next.clientContext(next.issue("CN=provider"))));
+        provider.start();
+        assertNoLogin(discovery, "certification path");
+        Path file = Files.writeString(users.resolveSibling("ca.pem"), "half written");
+        assertNoLogin(discovery, "contains no readable certificate");
+
+        next.certificateIn(file);
+
+        assertThat(startLogin().join().url()).startsWith(issuer);
     }
 
     @Test
@@ -211,6 +252,10 @@ class ProviderFaultsTest {
     }
 
     private String token(String keyId) throws Exception {
+        return token(keyId, key);
+    }
+
+    private String token(@Nullable String keyId, ECKey signer) throws Exception {
         SignedJWT token = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(keyId).build(),
                 new JWTClaimsSet.Builder()
@@ -219,7 +264,7 @@ class ProviderFaultsTest {
                         .subject("orders")
                         .claim("exp", Instant.now().getEpochSecond() + 3_600)
                         .build());
-        token.sign(new ECDSASigner(key));
+        token.sign(new ECDSASigner(signer));
         return token.serialize();
     }
 
