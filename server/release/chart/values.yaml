@@ -77,5 +77,33 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
+# For the server's container. Adds to the chart's read-only root file system without capabilities, or overrides it.
+securityContext: {}
+# The server does not call the Kubernetes API, and needs no account of its own.
+serviceAccount:
+  create: false
+  # By default that of the release if create is set, and otherwise the namespace's default account.
+  name: ""
+  # For an account that the chart creates.
+  annotations: {}
+  # Mounts the account's token.
+  automount: false
+
+# Without entries, the servers prefer different zones. Entries replace that, and need only a topologyKey: the defaults
+# are maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, and a labelSelector for the servers.
+topologySpreadConstraints: []
+# Without a podAntiAffinity, the servers prefer different nodes.
+affinity: {}
+# As in a pod.
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+schedulerName: ""
+runtimeClassName: ""
+terminationGracePeriodSeconds: 30
+dnsPolicy: ""
+dnsConfig: {}
+hostAliases: []
+initContainers: []
+# Run beside the server.
+extraContainers: []

@@ -61,3 +61,57 @@ values that a released chart lacks: (.Values.service).type, not .Values.service.
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The value serviceAccount as JSON, with the default for its name. A string is the name. */}}
+{{- define "roster.serviceAccount" }}
+{{- $account := .Values.serviceAccount | default dict | deepCopy }}
+{{- if kindIs "string" $account }}
+{{- $account = dict "name" $account }}
+{{- end }}
+{{- if $account.create }}
+{{- $_ := set $account "name" ($account.name | default .Release.Name) }}
+{{- end }}
+{{- toJson $account }}
+{{- end }}
+
+{{/*
+A warning about the values that have no effect, or nothing. The schema must accept them, because released charts did.
+Templates can read neither the schema nor values.yaml, so the names are listed here. Helm adds global for a subchart.
+*/}}
+{{- define "roster.unknownValues" }}
+{{- $known := list
+  "replicas" "forceScaling" "image" "imagePullSecrets" "insecure" "usersSecret" "tlsSecret" "secretKeysSecret"
+  "signOnSecret" "settings" "env" "envFrom" "extraVolumes" "extraVolumeMounts" "commonLabels" "podLabels"
+  "podAnnotations" "service" "ingress" "serviceMonitor" "storage" "resources" "podSecurityContext" "securityContext"
+  "serviceAccount" "topologySpreadConstraints" "affinity" "terminationGracePeriodSeconds" "extraContainers"
+  "nodeSelector" "tolerations" "global" }}
+{{- $known = concat $known (include "roster.podFields" . | fromJsonArray) }}
+{{- $unknown := list }}
+{{- range $key, $_ := .Values }}
+{{- if not (has $key $known) }}
+{{- $unknown = append $unknown $key }}
+{{- end }}
+{{- end }}
+{{- $groups := dict
+  "image" (list "repository" "tag" "pullPolicy")
+  "storage" (list "size" "className")
+  "serviceAccount" (list "create" "name" "annotations" "automount") }}
+{{- range $group, $keys := $groups }}
+{{- if kindIs "map" (get $.Values $group) }}
+{{- range $key, $_ := get $.Values $group }}
+{{- if not (has $key $keys) }}
+{{- $unknown = append $unknown (printf "%s.%s" $group $key) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- with $unknown -}}
+WARNING: unknown values have no effect: {{ sortAlpha . | toJson }}. helm show values lists the known ones.
+{{- end }}
+{{- end }}
+
+{{/* The values that become the pod's field of the same name if they are set, as JSON. */}}
+{{- define "roster.podFields" }}
+{{- list "priorityClassName" "schedulerName" "runtimeClassName" "dnsPolicy" "dnsConfig" "hostAliases" "initContainers"
+  | toJson }}
+{{- end }}

@@ -27,6 +27,12 @@
 {{- if and (int $security.runAsUser) (not (hasKey $security "runAsNonRoot")) }}
 {{- $_ := set $security "runAsNonRoot" true }}
 {{- end }}
+{{- $account := include "roster.serviceAccount" . | fromJson }}
+{{- $servers := dict "matchLabels" (dict "app" $name) }}
+{{- /* helm template prints no notes. */}}
+{{- with include "roster.unknownValues" . }}
+# {{ . }}
+{{- end }}
 # Running servers reread this file. With a list in their arguments they would reject new pods, and a StatefulSet
 # restarts old pods only when the new ones are ready.
 apiVersion: v1
@@ -72,30 +78,52 @@ spec:
       {{- end }}
     spec:
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
+      {{- $seconds := .Values.terminationGracePeriodSeconds }}
+      terminationGracePeriodSeconds: {{ kindIs "invalid" $seconds | ternary 30 $seconds | int }}
+      {{- with $account.name }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      automountServiceAccountToken: {{ $account.automount | default false }}
       securityContext: {{ toJson $security }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
+      {{- range $field := include "roster.podFields" . | fromJsonArray }}
+      {{- with get $.Values $field }}
+      {{ $field }}: {{ toJson . }}
+      {{- end }}
+      {{- end }}
+      {{- $zones := dict "topologyKey" "topology.kubernetes.io/zone" }}
+      topologySpreadConstraints:
+        {{- range .Values.topologySpreadConstraints | default (list $zones) }}
+        {{- $constraint := dict "maxSkew" 1 "whenUnsatisfiable" "ScheduleAnyway" "labelSelector" $servers }}
+        {{- /* Not merge, which would add the chart's label to a selector. */}}
+        {{- range $key, $value := . }}
+        {{- $_ := set $constraint $key $value }}
+        {{- end }}
+        - {{ toJson $constraint }}
+        {{- end }}
       affinity:
+        {{- range $kind, $rules := .Values.affinity }}
+        {{- if $rules }}
+        {{ $kind }}: {{ toJson $rules }}
+        {{- end }}
+        {{- end }}
+        {{- if not (.Values.affinity).podAntiAffinity }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app: {{ $name }}
+                labelSelector: {{ toJson $servers }}
+        {{- end }}
       containers:
         - name: roster
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | include "roster.text" }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop: [ALL]
+          {{- $restricted := dict
+            "readOnlyRootFilesystem" true "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) }}
+          securityContext: {{ mergeOverwrite $restricted (.Values.securityContext | default dict) | toJson }}
           env:
             - name: POD
               valueFrom:
@@ -163,6 +191,9 @@ spec:
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
+        {{- range .Values.extraContainers }}
+        - {{ toJson . }}
+        {{- end }}
       volumes:
         - name: members
           configMap:

@@ -41,6 +41,26 @@ class ChartIT {
         serviceMonitor: {enabled: true, tokenSecret: metrics, interval: 15s, labels: {release: prometheus}}
         """;
 
+    private static final String POD_SETTINGS = """
+        serviceAccount: {create: true, annotations: {role: registry}, automount: true}
+        topologySpreadConstraints:
+          - {topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}
+          - {topologyKey: rack, maxSkew: 2, labelSelector: {matchLabels: {tier: storage}}}
+        affinity:
+          nodeAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+              nodeSelectorTerms: [{matchExpressions: [{key: ssd, operator: Exists}]}]
+        priorityClassName: system-cluster-critical
+        schedulerName: other
+        terminationGracePeriodSeconds: 0
+        dnsPolicy: None
+        dnsConfig: {nameservers: [127.0.0.53]}
+        hostAliases: [{ip: 127.0.0.9, hostnames: [login.example.com]}]
+        securityContext: {readOnlyRootFilesystem: false, runAsUser: 7}
+        initContainers: [{name: first, image: first}]
+        extraContainers: [{name: logs, image: logs}]
+        """;
+
     /** The Prometheus Operator's kind, without its schema. */
     private static final String SERVICE_MONITOR = """
         {metadata: {name: 'servicemonitors.monitoring.coreos.com'},
@@ -104,7 +124,7 @@ class ChartIT {
 
         assertThat(release.apply(ChartVersion.CURRENT, "--reset-values " + options)
                         .succeeded())
-                .contains("WARNING: replicas=2", "WARNING: runAsUser=0");
+                .contains("WARNING: replicas=2", "WARNING: runAsUser=0", "no effect: [\"unused\"]");
 
         JsonNode after = release.get("statefulsets/roster");
         assertThat(List.of("replicas", "selector", "volumeClaimTemplates", "template/spec/securityContext"))
@@ -179,6 +199,66 @@ class ChartIT {
                 assertHas(object.at("/metadata/labels"), "{team: 'platform', 'app.kubernetes.io/version': '2.0.0'}");
             }
         }
+    }
+
+    /** The upgrade keeps the defaults of the released chart, which lack the new values. */
+    @Test
+    void serversPreferDifferentZonesAndNodesAlsoAfterAnUpgrade() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        release.apply(ChartVersion.RELEASED, "").succeeded();
+
+        assertThat(release.apply(ChartVersion.CURRENT, "").succeeded()).doesNotContain("WARNING: ");
+
+        JsonNode pod = release.get("statefulsets/roster").at("/spec/template/spec");
+        assertHas(pod, """
+            {terminationGracePeriodSeconds: 30, automountServiceAccountToken: false,
+             topologySpreadConstraints: [{topologyKey: 'topology.kubernetes.io/zone', maxSkew: 1,
+               whenUnsatisfiable: 'ScheduleAnyway', labelSelector: {matchLabels: {app: 'roster'}}}]}
+            """);
+        assertThat(pod.path("affinity").findValuesAsText("topologyKey")).containsExactly("kubernetes.io/hostname");
+    }
+
+    @Test
+    void podSettingsTakeEffectAndKeepTheOtherDefaults() throws Exception {
+        Release release = Release.in(plane, "baseline");
+        Files.writeString(plane.file("pod.yaml"), POD_SETTINGS);
+
+        assertThat(release.apply(ChartVersion.CURRENT, "-f pod.yaml").succeeded())
+                .doesNotContain("WARNING: ");
+
+        JsonNode pod = release.awaitPods(3).path("spec");
+        assertHas(pod, """
+            {serviceAccountName: 'roster', automountServiceAccountToken: true, priority: 2000000000,
+             schedulerName: 'other', terminationGracePeriodSeconds: 0, dnsPolicy: 'None',
+             dnsConfig: {nameservers: ['127.0.0.53']}, hostAliases: [{ip: '127.0.0.9', hostnames: ['login.example.com']}],
+             topologySpreadConstraints: [
+               {topologyKey: 'topology.kubernetes.io/zone', maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule',
+                labelSelector: {matchLabels: {app: 'roster'}}},
+               {topologyKey: 'rack', maxSkew: 2, whenUnsatisfiable: 'ScheduleAnyway',
+                labelSelector: {matchLabels: {tier: 'storage'}}}]}
+            """);
+        assertThat(pod.path("affinity").fieldNames()).toIterable().containsOnly("nodeAffinity", "podAntiAffinity");
+        assertThat(pod.findValuesAsText("image")).containsOnly("first", "roster:2.0.0", "logs");
+        assertHas(
+                pod.at("/containers/0/securityContext"),
+                "{readOnlyRootFilesystem: false, runAsUser: 7, allowPrivilegeEscalation: false}");
+        assertHas(release.get("serviceaccounts/roster").at("/metadata/annotations"), "{role: 'registry'}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        replica=5,image.tags=7,storage.class=a,global.a=b | no effect: ["image.tags","replica","storage.class"]. | kind: ServiceAccount
+        serviceAccount.nmae=registry      | no effect: ["serviceAccount.nmae"]. | serviceAccountName
+        serviceAccount.name=registry      | serviceAccountName: "registry"      | kind: ServiceAccount
+        serviceAccount=registry           | serviceAccountName: "registry"      | WARNING
+        runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
+        affinity.podAntiAffinity.a=b      | podAntiAffinity: {"a":"b"}          | kubernetes.io/hostname
+        """)
+    void valuesAreRendered(String values, String present, String absent) throws Exception {
+        assertThat(plane.helm("template roster " + ChartVersion.CURRENT + " --set " + values)
+                        .succeeded())
+                .contains(present)
+                .doesNotContain(absent);
     }
 
     @ParameterizedTest
