@@ -14,6 +14,7 @@ public final class InstanceBody {
     public int port;
     public String cluster = InstanceKey.DEFAULT_CLUSTER;
     public double weight = 1;
+    public boolean hasWeight;
     public boolean healthy = true;
     public boolean enabled = true;
     public boolean ephemeral = true;
@@ -53,7 +54,10 @@ public final class InstanceBody {
             case "port" -> port = json.integer(0);
             case "clusterName", "cluster" -> cluster = json.text();
             // Nacos checks the weight only as a parameter of a form.
-            case "weight" -> weight = Math.max(0, Math.min(Limits.MAX_WEIGHT, json.decimal(1)));
+            case "weight" -> {
+                weight = Math.max(0, Math.min(Limits.MAX_WEIGHT, json.decimal(1)));
+                hasWeight = true;
+            }
             case "healthy" -> healthy = json.bool(true);
             case "enabled" -> enabled = json.bool(true);
             case "ephemeral" -> ephemeral = json.bool(true);

@@ -8,8 +8,10 @@ import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
@@ -22,12 +24,11 @@ import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.authentication.Standing;
-import io.roster.server.text.Host;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
-import java.util.Objects;
+import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -84,12 +85,13 @@ final class HeartbeatCalls {
             if (!beat.ephemeral) {
                 throw HttpError.illegal("ephemeral", "persistent instances send no heartbeats.");
             }
-            Instance full = reader.instance(parameters, beat);
-            record(exchange, service, full.key(), full, !beat.cluster.isEmpty(), answer(exchange));
+            Instance instance = reader.instance(parameters, beat);
+            FullHeartbeat full = new FullHeartbeat(instance, !beat.cluster.isEmpty(), beat.hasWeight);
+            record(exchange, service, instance.key(), full, answer(exchange));
         } else if (parameters.values().containsKey(BEAT) && !parameters.has("ip")) {
             answer(exchange).accept(null);
         } else {
-            record(exchange, service, reader.key(parameters), null, false, answer(exchange));
+            record(exchange, service, reader.key(parameters), null, answer(exchange));
         }
     }
 
@@ -116,7 +118,7 @@ final class HeartbeatCalls {
 
     /** Version 3: a registration with {@code heartBeat=true}. */
     void heartbeatOfForm(Exchange exchange, ServiceName service) {
-        record(exchange, service, reader.key(exchange.parameters()), null, false, intervalMs -> {
+        record(exchange, service, reader.key(exchange.parameters()), null, intervalMs -> {
             if (intervalMs == null) {
                 exchange.json(200, ErrorCode.INSTANCE_NOT_FOUND.reply(null));
             } else {
@@ -154,16 +156,14 @@ final class HeartbeatCalls {
      * Records a heartbeat of the instance that an address has registered, whatever its cluster. With an outdated login, a
      * heartbeat registers and changes nothing.
      *
-     * @param sent the whole instance, if the heartbeat contains it
-     * @param hasCluster whether the whole instance names its cluster; the instance then moves there
+     * @param sent null for a light heartbeat
      * @param answer receives how often heartbeats must come, or null if the instance is not registered
      */
     private void record(
             Exchange exchange,
             ServiceName service,
             InstanceKey given,
-            @Nullable Instance sent,
-            boolean hasCluster,
+            @Nullable FullHeartbeat sent,
             Consumer<@Nullable Long> answer) {
         ClaimKey claim = claim(exchange, service, given);
         if (access.authenticator().standing(exchange.caller()) != Standing.CURRENT) {
@@ -185,9 +185,8 @@ final class HeartbeatCalls {
                         ? registration(service, claim)
                         : null;
         Instance present = own == null ? null : own.instance();
-        Instance full = sent == null || present == null ? sent : inSpellingOf(present, sent);
-        if (full != null
-                && (present == null || (hasCluster && !present.key().cluster().equals(given.cluster())))) {
+        FullHeartbeat full = sent == null || present == null ? sent : sent.inSpellingOf(present);
+        if (full != null && (present == null || full.moves(present))) {
             register(exchange, service, full, answer);
         } else if (present == null) {
             answer.accept(null);
@@ -204,7 +203,7 @@ final class HeartbeatCalls {
             Exchange exchange,
             ServiceName service,
             ClaimKey claim,
-            @Nullable Instance full,
+            @Nullable FullHeartbeat full,
             Consumer<@Nullable Long> answer) {
         commands.executeIfAuthorized(
                 exchange.caller(),
@@ -220,17 +219,19 @@ final class HeartbeatCalls {
                 }));
     }
 
-    /** In its own spelling, a heartbeat would register a second instance. */
-    private static Instance inSpellingOf(Instance present, Instance sent) {
-        String ip = Objects.requireNonNullElse(present.sentIp(), present.key().ip());
-        InstanceKey key = sent.key();
-        return Host.same(ip, key.ip())
-                ? sent.like(
-                        new InstanceKey(ip, key.port(), key.cluster()),
-                        sent.weight(),
-                        sent.isEnabled(),
-                        sent.isHealthy())
-                : sent;
+    /** A copy from another registry has marks that the application's own registration must not get. */
+    private void register(Exchange exchange, ServiceName service, FullHeartbeat full, Consumer<@Nullable Long> answer) {
+        InstanceKey key =
+                registry.instanceNames().listed(service, full.instance().key(), exchange.from());
+        exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
+            Instance instance = claims.stream()
+                    .map(ClaimView::registration)
+                    .filter(each -> key.isAt(each.instance().key()) && !MigrationMarks.isCopy(each.instance()))
+                    .max(Comparator.comparing(each -> key.isSame(each.instance().key())))
+                    .map(each -> full.completedBy(each.sent()))
+                    .orElse(full.instance());
+            register(exchange, service, instance, answer);
+        });
     }
 
     private void register(Exchange exchange, ServiceName service, Instance instance, Consumer<@Nullable Long> answer) {
