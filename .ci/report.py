@@ -11,8 +11,8 @@ from xml.etree import ElementTree
 
 SLOWEST = 10
 
-# It runs only on request, to record a release.
-EXPECTED_SKIPS = {"RecordReleaseIT"}
+# They run only on request: to record a release, and with an Envoy that is given by its path.
+EXPECTED_SKIPS = {"RecordReleaseIT", "EnvoyIT"}
 
 COVERAGE = Path("target/coverage")
 

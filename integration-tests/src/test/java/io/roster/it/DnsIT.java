@@ -88,7 +88,7 @@ class DnsIT {
                 .hasSize(74);
         assertThat(dig(server.dnsPort(), "SRV", "_orders._tcp.svc.roster"))
                 .hasSize(200)
-                .contains("0 100 80 10-0-0-1.addr.roster.");
+                .contains("0 51200 80 10-0-0-1.addr.roster.");
     }
 
     @Test

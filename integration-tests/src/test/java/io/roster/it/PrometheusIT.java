@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -47,22 +48,21 @@ class PrometheusIT {
 
     private Process startPrometheus(int serverPort) throws IOException {
         String program = DebianProgram.find("prometheus");
+        String jobs = Document.read(Document.MANUAL.resolve("monitoring.md")).blocks().stream()
+                .map(Document.Block::text)
+                .filter(text -> text.startsWith("scrape_configs:"))
+                .findFirst()
+                .orElseThrow()
+                .replace("8848", Integer.toString(serverPort))
+                .replace("refresh_interval: 15s", "refresh_interval: 1s");
         Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
                 global:
                   scrape_interval: 1s
                   evaluation_interval: 1s
                 rule_files:
-                  - %2$s
-                scrape_configs:
-                  - job_name: roster
-                    static_configs:
-                      - targets: ["127.0.0.1:%1$d"]
-                  - job_name: discovered
-                    http_sd_configs:
-                      - url: http://127.0.0.1:%1$d/v1/roster/targets?serviceName=orders
-                        refresh_interval: 1s
-                """.formatted(
-                        serverPort, MONITORING.resolve("alerts.yml").toAbsolutePath()));
+                  - %s
+                %s""".formatted(
+                        MONITORING.resolve("alerts.yml").toAbsolutePath(), jobs));
         return DebianProgram.start(
                 program,
                 "--config.file=" + configuration,
@@ -110,6 +110,25 @@ class PrometheusIT {
     }
 
     @Test
+    void aDisabledInstanceIsScrapedWithTheLabelsOfTheManual() throws Exception {
+        try (TestServer server = TestServer.start();
+                RosterClient client = server.client().build()) {
+            client.registerInstance(
+                    "orders",
+                    Instance.builder("127.0.0.1", server.port())
+                            .enabled(false)
+                            .metadata(Map.of("zone", "a", "version", "1.2"))
+                            .build());
+            Process prometheus = startPrometheus(server.port());
+            try {
+                awaitResult("up{service='orders', zone='a', version='1.2'} == 1");
+            } finally {
+                prometheus.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
     void eachQueryOfTheDashboardAndTheAlertsHasAResult() throws Exception {
         try (TestServer server = TestServer.start();
                 RosterClient client = server.client().build()) {
@@ -127,7 +146,7 @@ class PrometheusIT {
                 assertThat(query("roster_problem").findValuesAsText("kind")).containsExactlyInAnyOrderElementsOf(kinds);
                 // The server itself is the instance: it has metrics to read.
                 client.registerInstance("orders", Instance.of("127.0.0.1", server.port()));
-                awaitResult("up{job=\"discovered\"} == 1");
+                awaitResult("up{job=\"services\"} == 1");
                 List<String> queries = dashboardQueries();
                 assertThat(queries).hasSizeGreaterThan(20);
                 for (String each : queries) {

@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
-import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.xds.XdsNameResolverProvider;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.proto.v1.DiscoveryClient;
@@ -18,7 +16,6 @@ import io.roster.proto.v1.ListDiscoveryClientsRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,39 +26,23 @@ import org.junit.jupiter.api.TestInfo;
 @Tag("server")
 class XdsIT {
 
-    private static final String SCHEME = "xds-of-this-test";
-
     private final List<HealthServer> programs = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private TestServer registry;
     private RosterClient client;
-    private XdsNameResolverProvider resolver;
+    private XdsResolver resolver;
 
     @BeforeEach
     void start(TestInfo test) {
         registry = TestServer.startFor(test);
         client = registry.client().build();
-        // What other programs have in the file that the variable GRPC_XDS_BOOTSTRAP names.
-        resolver = XdsNameResolverProvider.createForTest(
-                SCHEME,
-                Map.of(
-                        "node",
-                        Map.of("id", "caller-1"),
-                        "xds_servers",
-                        List.of(Map.of(
-                                "server_uri",
-                                "127.0.0.1:" + registry.port(),
-                                "channel_creds",
-                                List.of(Map.of("type", "insecure")),
-                                "server_features",
-                                List.of("xds_v3")))));
-        NameResolverRegistry.getDefaultRegistry().register(resolver);
+        resolver = new XdsResolver(registry);
     }
 
     @AfterEach
     void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
-        NameResolverRegistry.getDefaultRegistry().deregister(resolver);
+        resolver.close();
         programs.forEach(HealthServer::close);
         client.close();
         registry.close();
@@ -71,12 +52,6 @@ class XdsIT {
         HealthServer program = new HealthServer();
         programs.add(program);
         return program;
-    }
-
-    private ManagedChannel channel(String service) {
-        ManagedChannel channel = HealthServer.channel(SCHEME + ":///" + service);
-        channels.add(channel);
-        return channel;
     }
 
     private static void call(ManagedChannel channel, int times) {
@@ -90,7 +65,7 @@ class XdsIT {
         HealthServer heavy = program();
         HealthServer light = program();
         client.registerInstance("orders", heavy.instance().weight(4).build());
-        ManagedChannel channel = channel("orders");
+        ManagedChannel channel = resolver.channel("orders");
         call(channel, 10);
         assertThat(heavy.calls()).isEqualTo(10);
         client.registerInstance("orders", light.instance().build());
@@ -116,7 +91,7 @@ class XdsIT {
             shop.registerInstance(
                     io.roster.client.ServiceName.of("east", "orders"),
                     program.instance().build());
-            call(channel("shop/east/orders"), 1);
+            call(resolver.channel("shop/east/orders"), 1);
         }
         assertThat(program.calls()).isEqualTo(1);
     }
@@ -127,7 +102,7 @@ class XdsIT {
         HealthServer ill = program();
         client.registerInstance("orders", healthy.instance().build());
         client.registerInstance("orders", ill.instance().healthy(false).build());
-        call(channel("orders"), 50);
+        call(resolver.channel("orders"), 50);
         assertThat(healthy.calls()).isEqualTo(50);
     }
 
@@ -137,7 +112,7 @@ class XdsIT {
     void callsGoOnWhileTheRegistryRestarts() throws Exception {
         HealthServer first = program();
         client.registerInstance("orders", first.instance().build());
-        ManagedChannel channel = channel("orders");
+        ManagedChannel channel = resolver.channel("orders");
         call(channel, 1);
         int port = registry.port();
         ((RosterProcess) registry).kill();
@@ -154,7 +129,7 @@ class XdsIT {
     @Test
     void operatorsSeeWhatAClientHasAccepted() throws Exception {
         client.registerInstance("orders", program().instance().build());
-        call(channel("orders"), 1);
+        call(resolver.channel("orders"), 1);
         ManagedChannel operator = HealthServer.channel("127.0.0.1:" + registry.grpcPort());
         channels.add(operator);
         await().atMost(Timeouts.EVENT).untilAsserted(() -> {
@@ -174,7 +149,7 @@ class XdsIT {
 
     @Test
     void aServiceWithoutInstancesFailsCallsClearly() {
-        ManagedChannel channel = channel("nothing");
+        ManagedChannel channel = resolver.channel("nothing");
         StatusRuntimeException failure =
                 catchThrowableOfType(StatusRuntimeException.class, () -> HealthServer.call(channel));
         assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);

@@ -141,7 +141,7 @@ class DiscoveryTest {
     void zonesAndWeightsFormLocalities() throws Exception {
         register("shop", instance(1).putMetadata("zone", "a").putMetadata("region", "north"));
         register("shop", instance(2).putMetadata("zone", "a").putMetadata("region", "north"));
-        register("shop", instance(3).setWeight(2.5).setHealthy(false));
+        register("shop", instance(3).setWeight(2.5));
         full().onNext(request(ENDPOINTS, "shop").build());
         List<LocalityLbEndpoints> places =
                 endpoints(responses.next().getResources(0)).getEndpointsList();
@@ -152,8 +152,8 @@ class DiscoveryTest {
                         place -> place.getLoadBalancingWeight().getValue(),
                         place -> place.getLbEndpoints(0).getHealthStatus())
                 .containsExactly(
-                        org.assertj.core.groups.Tuple.tuple("north", "a", 200, HealthStatus.HEALTHY),
-                        org.assertj.core.groups.Tuple.tuple("", "DEFAULT", 250, HealthStatus.UNHEALTHY));
+                        org.assertj.core.groups.Tuple.tuple("north", "a", 800_000, HealthStatus.HEALTHY),
+                        org.assertj.core.groups.Tuple.tuple("", "DEFAULT", 1_000_000, HealthStatus.HEALTHY));
     }
 
     /** The client may not read the second service, and the third name is no name of a service. */
@@ -305,9 +305,10 @@ class DiscoveryTest {
     /** grpc-go refuses a list that has an address twice. */
     @Test
     void anAddressInTwoClustersIsOneEndpoint() throws Exception {
-        List<Instance> both = List.of(
+        List<Instance> all = List.of(
                 instance(1).setCluster("a").build(),
-                instance(1).setCluster("b").setWeight(2).build());
+                instance(1).setCluster("b").setWeight(2).build(),
+                instance(2).setCluster("c").build());
         ReceivedStream<ServerMessage> replies = new ReceivedStream<>();
         StreamObserver<ClientMessage> provider =
                 RegistryGrpc.newStub(server.as(server.operator)).connect(replies);
@@ -320,16 +321,17 @@ class DiscoveryTest {
                 .setRequestId(1)
                 .setRegister(Register.newBuilder()
                         .setService(SecuredServer.service("shop"))
-                        .addAllInstances(both))
+                        .addAllInstances(all))
                 .build());
         assertThat(replies.next().getReply().getCode()).isEqualTo(Reply.Code.CODE_OK);
 
         full().onNext(request(ENDPOINTS, "shop").build());
 
         Any list = responses.next().getResources(0);
-        assertThat(ports(list)).containsExactly(1);
-        assertThat(endpoints(list).getEndpoints(0).getLoadBalancingWeight().getValue())
-                .isEqualTo(300);
+        assertThat(ports(list)).containsExactly(1, 2);
+        assertThat(endpoints(list).getEndpointsList())
+                .map(place -> place.getLoadBalancingWeight().getValue())
+                .containsExactly(1_000_000, 333_333);
     }
 
     @Test

@@ -40,8 +40,8 @@ class WallClockUsesTest {
             AuditCommand DiagnosisCommands DiscoveryStream DrainCalls Explainer FailedCalls Fanout Handshake Histories
             HttpConnections InstanceCalls LogLine LogPreparation Main NacosClientCalls NacosConnection
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
-            ReplicaOwners RolloutChecks ServerBase ServiceDirectory ServiceSnapshot SetupBody SnapshotStore Timeline
-            UdpPush WatchCommand WatchStream WriteLogCommands
+            ReplicaOwners RolloutChecks ScrapeTargets ServerBase ServiceDirectory ServiceSnapshot SetupBody
+            SnapshotStore Timeline UdpPush WatchCommand WatchStream WriteLogCommands
             """;
 
     /** They provide the clocks. */

@@ -37,6 +37,9 @@ import org.xbill.DNS.Type;
 
 /** One consumer on every protocol of one server. Used by one thread; the SDK calls its listener on another. */
 final class Readers implements AutoCloseable {
+    private static final int LARGEST_IN_DNS = 51_200;
+    private static final int LARGEST_IN_XDS = 1_000_000;
+
     final Server server;
     final Consumer consumer;
     private final RosterClient sdk;
@@ -100,10 +103,11 @@ final class Readers implements AutoCloseable {
                 .as("protection in the SDK of %s", consumer)
                 .isEqualTo(own.stream().anyMatch(Listed::isProtected));
         assertNacos("Nacos push", nacos().latest(), oracle.list(consumer.overNacos(false)));
+        double unit = largestWeight(oracle) / LARGEST_IN_XDS;
         assertSame(
                 "xDS",
-                streams.xds().endpoints().stream().map(Readers::text),
-                inZone(oracle).filter(each -> each.weight() > 0).map(each -> text(each, each.getsCalls())));
+                streams.xds().endpoints().stream().map(each -> text(each, unit)),
+                inZone(oracle).map(each -> text(each, true)));
     }
 
     void assertPolled(Oracle oracle) throws IOException {
@@ -120,10 +124,10 @@ final class Readers implements AutoCloseable {
                         .map(each -> text(
                                 each.getTarget().getLabelString(0).replace('-', '.'),
                                 each.getPort(),
-                                each.getWeight(),
+                                each.getWeight() * largestWeight(oracle) / LARGEST_IN_DNS,
                                 true)),
-                inZone(oracle).filter(Listed::getsCalls).map(each -> text(each, true)));
-        // Prometheus scrapes all zones, and a label that changes would begin new time series.
+                inZone(oracle).map(each -> text(each, true)));
+        // Prometheus scrapes all zones and disabled instances, and a label that changes would begin new time series.
         JsonNode targets = get(
                 consumer.healthyOnly()
                         ? "/v1/roster/targets" + service
@@ -131,8 +135,11 @@ final class Readers implements AutoCloseable {
         assertSame(
                 "Prometheus",
                 targets.findValues("targets").stream().map(each -> each.get(0).asText()),
-                oracle.list(Consumer.plain(consumer.namespace(), "")).stream()
-                        .map(each -> each.ip() + ':' + each.provider().port()));
+                oracle
+                        .where(each -> List.of(consumer.namespace(), oracle.source(consumer.namespace()))
+                                .contains(each.namespace()))
+                        .stream()
+                        .map(each -> oracle.ip(each) + ':' + each.port()));
         assertThat(targets.findValues("roster_starting"))
                 .as("labels of Prometheus")
                 .isEmpty();
@@ -151,9 +158,14 @@ final class Readers implements AutoCloseable {
         lastEvent = event;
     }
 
-    /** DNS and xDS have no views. */
+    /** DNS and xDS have no views, and only instances that get calls. */
     private Stream<Listed> inZone(Oracle oracle) {
-        return oracle.list(Consumer.plain(consumer.namespace(), consumer.zone())).stream();
+        return oracle.list(Consumer.plain(consumer.namespace(), consumer.zone())).stream()
+                .filter(Listed::getsCalls);
+    }
+
+    private double largestWeight(Oracle oracle) {
+        return inZone(oracle).mapToDouble(Listed::weight).max().orElse(0);
     }
 
     private void assertNacos(String reader, JsonNode list, List<Listed> expected) {
@@ -194,12 +206,12 @@ final class Readers implements AutoCloseable {
         return response.getSection(Section.ANSWER).stream().map(SRVRecord.class::cast);
     }
 
-    private static String text(LbEndpoint endpoint) {
+    private static String text(LbEndpoint endpoint, double unit) {
         SocketAddress address = endpoint.getEndpoint().getAddress().getSocketAddress();
         return text(
                 address.getAddress(),
                 address.getPortValue(),
-                endpoint.getLoadBalancingWeight().getValue(),
+                endpoint.getLoadBalancingWeight().getValue() * unit,
                 endpoint.getHealthStatus() == HealthStatus.HEALTHY);
     }
 

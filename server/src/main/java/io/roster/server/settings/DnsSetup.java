@@ -32,7 +32,8 @@ public final class DnsSetup {
                 values.networks(Setting.DNS_CLIENTS),
                 Set.copyOf(values.parts(Setting.DNS_HIDDEN_NAMESPACES)),
                 values.flag(Setting.DNS_METADATA),
-                (int) values.number(Setting.DNS_ANSWERS_PER_SECOND));
+                (int) values.number(Setting.DNS_ANSWERS_PER_SECOND),
+                (int) values.number(Setting.DNS_MAX_UDP_BYTES));
         return values.text(Setting.DNS_PORT).isEmpty() ? null : settings;
     }
 

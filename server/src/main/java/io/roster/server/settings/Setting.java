@@ -430,6 +430,12 @@ public enum Setting {
             "Rate limit for UDP responses per second to one network (/24 for IPv4, /64 for IPv6), "
                     + "because source addresses can be spoofed. Above it, half of the queries are told to use TCP"
                     + " and the rest are dropped. 0: no limit."),
+    DNS_MAX_UDP_BYTES(
+            Group.DNS,
+            "1232",
+            ValueType.bytes(512, 65_507),
+            "Maximum size of a UDP response, if the client accepts as much; a larger one is truncated. Raise it for "
+                    + "clients that do not retry over TCP. Above the default, networks may fragment and lose responses."),
     DEREGISTRATION_WAIT(
             Group.TRAFFIC,
             "2500",

@@ -58,11 +58,25 @@ record ChangeTexts(AuditLog audit) {
             case DISABLED -> ListingText.REGISTERED_DISABLED.of();
             case RESERVE -> ListingText.RESERVE.of();
             case OTHER_CLUSTER -> ListingText.OTHER_CLUSTER.of();
+            case NO_PORT, HOST_NAME, INVALID_HOST, LINK_LOCAL, BESIDE_ALIAS ->
+                ListingText.LEFT_OUT.of(ofUnrepresentable(entry.reason()));
             case OTHER_ZONE -> ListingText.OTHER_ZONE.of();
             case UNHEALTHY -> ListingText.UNPROTECTED.of();
             case ZERO_WEIGHT -> ListingText.ZERO_WEIGHT.of();
             case PROTECTED -> ListingText.PROTECTED.of();
             case STARTING, IN_TRAFFIC -> ListingText.IN_TRAFFIC.of();
+        };
+    }
+
+    /** Why a protocol cannot represent an instance. */
+    static Sentence ofUnrepresentable(Listing.Reason reason) {
+        return switch (reason) {
+            case NO_PORT -> ListingText.NO_PORT.of();
+            case HOST_NAME -> ListingText.HOST_NAME.of();
+            case INVALID_HOST -> ListingText.INVALID_HOST.of();
+            case LINK_LOCAL -> ListingText.LINK_LOCAL.of();
+            case BESIDE_ALIAS -> ListingText.BESIDE_ALIAS.of();
+            default -> throw new IllegalStateException(reason + " applies to every protocol");
         };
     }
 

@@ -15,6 +15,7 @@ import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.ListConsumer.Dialect;
 import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.Listing.Reason;
 import io.roster.server.core.model.MigrationMarks;
@@ -22,6 +23,7 @@ import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
+import io.roster.server.core.model.Unrepresentable;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
@@ -68,8 +70,11 @@ final class Explainer {
         NAMESPACE
     }
 
-    /** @param named any key of the instance */
-    Explainer(Registry registry, ServiceFacts facts, InstanceKey named, ListConsumer consumer) {
+    /**
+     * @param named any key of the instance
+     * @param hasDns whether the server answers DNS queries
+     */
+    Explainer(Registry registry, ServiceFacts facts, InstanceKey named, ListConsumer consumer, boolean hasDns) {
         this.listing = Listing.of(facts, consumer, registry.histories().wallClockMs());
         this.consumer = consumer;
         this.entry = listing.find(named);
@@ -81,6 +86,11 @@ final class Explainer {
             add(Topic.NAMESPACE, ChangeTexts.of(entry), true);
         } else if (!source.equals(facts.service())) {
             add(Topic.NAMESPACE, ListingText.INHERITED.of(source.namespace()), false);
+        }
+        leftOut(Dialect.XDS, Topic.ADDRESS, ListingText.LEFT_OUT_OF_XDS);
+        if (hasDns) {
+            leftOut(Dialect.DNS_ADDRESS, Topic.DNS, ListingText.LEFT_OUT_OF_DNS_ADDRESSES);
+            leftOut(Dialect.DNS_SRV, Topic.DNS, ListingText.LEFT_OUT_OF_DNS_SRV);
         }
     }
 
@@ -130,6 +140,14 @@ final class Explainer {
 
     private void add(Topic topic, Sentence text, boolean isReason) {
         answer.addFacts(fact(topic, text, isReason));
+    }
+
+    /** Every explanation has this, because the protocol of a consumer is known only while it subscribes here. */
+    private void leftOut(Dialect dialect, Topic topic, Template text) {
+        Reason reason = Unrepresentable.in(listing.visible(), dialect).get(key);
+        if (reason != null) {
+            add(topic, text.of(ChangeTexts.ofUnrepresentable(reason)), dialect == consumer.dialect());
+        }
     }
 
     private Sentence notRegistered(List<ClaimView> claims) {

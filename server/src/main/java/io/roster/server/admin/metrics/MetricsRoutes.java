@@ -44,6 +44,7 @@ public record MetricsRoutes(PrincipalUsages usages, Limits limits, ScrapeTargets
         labels.put("__meta_roster_service", service.name());
         labels.put("__meta_roster_cluster", instance.key().cluster());
         labels.put("__meta_roster_healthy", Boolean.toString(instance.isHealthy()));
+        labels.put("__meta_roster_enabled", Boolean.toString(instance.isEnabled()));
         return ScrapeTarget.of(instance, labels);
     }
 }

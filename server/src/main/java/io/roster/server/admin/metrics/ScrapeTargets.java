@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.metrics;
 
+import com.google.common.collect.Iterators;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.Listing;
+import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.security.AccessControl;
 import io.roster.server.transport.http.Exchange;
@@ -13,15 +17,22 @@ import io.roster.server.transport.http.HttpError;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Lists instances for Prometheus's HTTP service discovery. Thread: any. */
+/**
+ * Lists instances for Prometheus's HTTP service discovery. Disabled and drained ones are among them, because they still run,
+ * and operators need their metrics. Thread: any.
+ */
 public record ScrapeTargets(Registry registry, AccessControl access, StartupGrace startupGrace) {
 
     /** The most instances in one answer: it is encoded as a whole. */
     private static final int MAX_TARGETS = 10_000;
+
+    /** The loops are asked for so many services at a time. */
+    private static final int BATCH = 16;
 
     /** Answers with the instances of one service, of one namespace or of all that the caller may read. */
     public void send(
@@ -34,25 +45,65 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
             throw startupGrace.refusal();
         }
         Predicate<ServiceName> readable = access.readable(exchange.caller());
-        List<ScrapeTarget> targets = new ArrayList<>();
-        int services = 0;
-        for (Iterator<ServiceName> names = registry.inheritance().names(namespace, null, null); names.hasNext(); ) {
-            ServiceName name = names.next();
-            if ((service == null || name.name().equals(service)) && readable.test(name)) {
-                ServiceSnapshot list = registry.snapshot(name);
-                // Among all namespaces, an instance is a target only where it is registered.
-                List<Instance> instances = namespace == null && list.origin() != null
-                        ? List.of()
-                        : list.all().instances();
-                if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
-                    throw HttpError.illegal(
-                            "serviceName",
-                            "the services have more than " + MAX_TARGETS
-                                    + " instances together. Ask for one service or one namespace.");
-                }
-                instances.forEach(instance -> targets.add(target.apply(name, instance)));
-            }
+        Iterator<ServiceName> names = Iterators.filter(
+                registry.inheritance().names(namespace, null, null),
+                name -> (service == null || name.name().equals(service)) && readable.test(name));
+        new Response(exchange, Iterators.partition(names, BATCH), namespace != null, target).collect();
+    }
+
+    /** One response while it is collected. Its steps run one after the other. */
+    private final class Response {
+        private final Exchange exchange;
+        private final Iterator<List<ServiceName>> batches;
+        private final boolean inherits;
+        private final BiFunction<ServiceName, Instance, ScrapeTarget> target;
+        private final List<ScrapeTarget> targets = new ArrayList<>();
+        private int services;
+
+        /** @param inherits false among all namespaces, where an instance is a target only in its own one */
+        Response(
+                Exchange exchange,
+                Iterator<List<ServiceName>> batches,
+                boolean inherits,
+                BiFunction<ServiceName, Instance, ScrapeTarget> target) {
+            this.exchange = exchange;
+            this.batches = batches;
+            this.inherits = inherits;
+            this.target = target;
         }
-        exchange.json(200, targets);
+
+        void collect() {
+            if (!batches.hasNext()) {
+                exchange.json(200, targets);
+                return;
+            }
+            List<CompletableFuture<ServiceFacts>> batch =
+                    batches.next().stream().map(registry::facts).toList();
+            exchange.answerWhen(CompletableFuture.allOf(batch.toArray(new CompletableFuture<?>[0])), done -> {
+                batch.stream().map(CompletableFuture::join).forEach(this::add);
+                collect();
+            });
+        }
+
+        private void add(ServiceFacts facts) {
+            List<Instance> instances = instancesOf(inherits ? facts : facts.withParent(null));
+            if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
+                throw HttpError.illegal(
+                        "serviceName",
+                        "the services have more than " + MAX_TARGETS
+                                + " instances together. Ask for one service or one namespace.");
+            }
+            instances.forEach(instance -> targets.add(target.apply(facts.service(), instance)));
+        }
+    }
+
+    /** A reserve belongs to another site, so it is a target only while consumers get it. */
+    private List<Instance> instancesOf(ServiceFacts facts) {
+        return Listing.of(facts, ListConsumer.ANY, registry.histories().wallClockMs()).entries().stream()
+                .filter(each -> each.reason() != Listing.Reason.SHADOWED)
+                .filter(each -> each.seen() != null
+                        || !MigrationMarks.isReserve(each.facts().instance()))
+                .map(each -> each.facts().effective())
+                .toList();
     }
 }

@@ -14,13 +14,19 @@ import org.jspecify.annotations.Nullable;
  * runs the same stages, but only for what has changed, and shares their results between consumers. Immutable.
  *
  * @param source the facts whose instances and settings apply: the service's own, or inherited ones
+ * @param visible the instances that are there for all consumers, before their protocol, zone and view apply
  * @param selected the list as the consumer's protocol encodes it
  * @param isZoneOnly whether the consumer gets only its own zone
  * @param readyInZone how many instances can take their full share of calls in the consumer's zone and clusters
  * @param entries the instances of the service, then those of each ancestor, sorted by key
  */
 public record Listing(
-        ServiceFacts source, SelectedInstances selected, boolean isZoneOnly, int readyInZone, List<Entry> entries) {
+        ServiceFacts source,
+        List<Instance> visible,
+        SelectedInstances selected,
+        boolean isZoneOnly,
+        int readyInZone,
+        List<Entry> entries) {
     /** Why an instance gets calls or none. The first that applies counts. */
     public enum Reason {
         /** A nearer namespace has instances of its own. */
@@ -33,6 +39,15 @@ public record Listing(
         /** It is a reserve, and another instance takes calls. */
         RESERVE,
         OTHER_CLUSTER,
+        /** The protocol needs a port. This and the next four reasons come from {@link Unrepresentable}. */
+        NO_PORT,
+        /** The protocol needs an IP address. */
+        HOST_NAME,
+        /** It has neither an IP address nor a host name. */
+        INVALID_HOST,
+        LINK_LOCAL,
+        /** It has an IP address, and DNS responds with the host name of a better instance. */
+        BESIDE_ALIAS,
         OTHER_ZONE,
         /** It is listed as unhealthy, or left out by the view. */
         UNHEALTHY,
@@ -68,6 +83,8 @@ public record Listing(
         SelectedInstances selected = part.select(consumer.view(), consumer.dialect());
         Map<InstanceKey, Instance> seen =
                 selected.instances().stream().collect(Collectors.toMap(Instance::key, each -> each));
+        List<Instance> visible = whole.all().instances();
+        Map<InstanceKey, Reason> leftOut = Unrepresentable.in(visible, consumer.dialect());
         List<Entry> entries = new ArrayList<>();
         boolean isShadowed = false;
         for (ServiceFacts level = facts; level != null; level = level.parent()) {
@@ -75,15 +92,17 @@ public record Listing(
             List<InstanceFacts> sorted = new ArrayList<>(level.instances());
             sorted.sort(Comparator.comparing(InstanceFacts::key));
             for (InstanceFacts each : sorted) {
-                Reason reason = isShadowed ? Reason.SHADOWED : reason(each, consumer.view(), whole, part, selected);
+                Reason reason =
+                        isShadowed ? Reason.SHADOWED : reason(each, consumer.view(), whole, leftOut, part, selected);
                 entries.add(new Entry(level.service(), each, isSource ? seen.get(each.key()) : null, reason));
             }
             isShadowed |= isSource;
         }
-        long ready = Zones.countReady(whole.select(consumer.view()).instances().stream()
-                .filter(each -> source.zones().of(each).equals(consumer.zone()))
-                .toList());
-        return new Listing(source, selected, !part.zone().isEmpty(), (int) ready, List.copyOf(entries));
+        long ready =
+                Zones.countReady(whole.representableBy(consumer.dialect()).select(consumer.view()).instances().stream()
+                        .filter(each -> source.zones().of(each).equals(consumer.zone()))
+                        .toList());
+        return new Listing(source, visible, selected, !part.zone().isEmpty(), (int) ready, List.copyOf(entries));
     }
 
     /** The instance that a key names by any of its addresses, or null. One that the consumer sees comes first. */
@@ -110,7 +129,12 @@ public record Listing(
     }
 
     private static Reason reason(
-            InstanceFacts facts, View view, ServiceSnapshot whole, ServiceSnapshot part, SelectedInstances selected) {
+            InstanceFacts facts,
+            View view,
+            ServiceSnapshot whole,
+            Map<InstanceKey, Reason> leftOut,
+            ServiceSnapshot part,
+            SelectedInstances selected) {
         Instance listed = whole.find(facts.key());
         if (!facts.drains().isEmpty()) {
             return Reason.DRAINED;
@@ -122,6 +146,8 @@ public record Listing(
             return Reason.RESERVE;
         } else if (!view.selects(facts.key().cluster())) {
             return Reason.OTHER_CLUSTER;
+        } else if (leftOut.containsKey(facts.key())) {
+            return leftOut.get(facts.key());
         } else if (part.find(facts.key()) == null) {
             return Reason.OTHER_ZONE;
         } else if (!listed.isHealthy() && !selected.isProtected()) {

@@ -269,10 +269,10 @@ public final class ServiceSnapshot {
     /** The same with the protection threshold as a client library expects it. */
     public SelectedInstances select(View view, ListConsumer.Dialect dialect) {
         SelectedInstances selected = select(view);
-        if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER) {
+        if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER || dialect.isLoadBalancer()) {
             return selected;
         }
-        if (dialect != ListConsumer.Dialect.XDS && !hasNacosProtection()) {
+        if (!hasNacosProtection()) {
             return compute(view, false);
         }
         List<Instance> shown = selected.instances().stream()
@@ -286,13 +286,30 @@ public final class ServiceSnapshot {
                 shown.stream().mapToLong(Instance::digest).sum());
     }
 
-    /** This revision with the zone and the weights that a consumer gets. Equal consumers share the result. */
+    /** This revision with the instances and the weights that a consumer gets. Equal consumers share the result. */
     public ServiceSnapshot forConsumer(ListConsumer consumer, Zones zones) {
         View view = consumer.view();
-        ServiceSnapshot part = zones.select(this, view, consumer.zone());
+        ServiceSnapshot part = zones.select(representableBy(consumer.dialect()), view, consumer.zone());
         return consumer.dialect() == ListConsumer.Dialect.NACOS_GO
                 ? part.derived(view).get(new ScaledKey(view), () -> part.scaled(view))
                 : part;
+    }
+
+    /** This revision without the instances that are {@link Unrepresentable}. */
+    ServiceSnapshot representableBy(ListConsumer.Dialect dialect) {
+        return dialect.isLoadBalancer()
+                ? derived.get(
+                        dialect,
+                        () -> without(Unrepresentable.in(instances, dialect).keySet()))
+                : this;
+    }
+
+    private ServiceSnapshot without(Set<InstanceKey> keys) {
+        return keys.isEmpty()
+                ? this
+                : with(instances.stream()
+                        .filter(each -> !keys.contains(each.key()))
+                        .toList());
     }
 
     private record ScaledKey(View view) {}
@@ -301,10 +318,22 @@ public final class ServiceSnapshot {
         if (select(view).instances().stream().noneMatch(SlowStart::hasFraction)) {
             return this;
         }
-        InstanceList scaled =
-                InstanceList.of(instances.stream().map(SlowStart::scaled).toList());
+        return with(instances.stream().map(SlowStart::scaled).toList());
+    }
+
+    /** The same revision with other instances. It has no diffs. */
+    private ServiceSnapshot with(List<Instance> others) {
         return new ServiceSnapshot(
-                this, service, revision, publishedAtMs, validFromMs, validAtMs, scaled, origin, zone, null);
+                this,
+                service,
+                revision,
+                publishedAtMs,
+                validFromMs,
+                validAtMs,
+                InstanceList.of(others),
+                origin,
+                zone,
+                null);
     }
 
     /** The zone to which this list is limited, or empty. A diff applies only to an earlier list of the same zone. */

@@ -17,6 +17,9 @@ final class AnswerWriter {
     /** The length of an OPT record without options. */
     private static final int OPTIONS_BYTES = 11;
 
+    /** The usual size of a datagram that is not divided on its way (DNS flag day 2020). */
+    private static final int ACCEPTED_BYTES = 1_232;
+
     private static final int FIRST_BYTES = 512;
 
     private final DnsQuery query;
@@ -63,12 +66,13 @@ final class AnswerWriter {
     /** Ends the answer and returns it. */
     byte[] finish(int rcode) {
         if (query.edns() >= 0) {
-            // The root's name, the type, the length of our own datagrams, then version, flags and the length of the
+            // The root's name, the type, the length of datagrams that we accept, then version, flags and the length of
+            // the
             // options.
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length, length + OPTIONS_BYTES));
             bytes[length++] = 0;
             writeShort(Type.OPT);
-            writeShort(DnsQuery.LONG_BYTES);
+            writeShort(ACCEPTED_BYTES);
             writeShort(rcode >> 4 << 8);
             writeShort(0);
             writeShort(0);

@@ -28,9 +28,6 @@ record DnsQuery(Header header, Name name, int type, int dclass, int edns, int da
     /** Without EDNS, answers in a datagram have at most this length (RFC 1035). */
     static final int SHORT_BYTES = 512;
 
-    /** Longer datagrams may be divided on their way, and parts get lost (DNS flag day 2020). */
-    static final int LONG_BYTES = 1_232;
-
     /** A message that is not answered with records. */
     static final class Refusal extends Exception {
 
@@ -78,8 +75,7 @@ record DnsQuery(Header header, Name name, int type, int dclass, int edns, int da
                 options = found;
             }
         }
-        int datagramBytes =
-                options == null ? SHORT_BYTES : Math.max(SHORT_BYTES, Math.min(LONG_BYTES, options.getPayloadSize()));
+        int datagramBytes = options == null ? SHORT_BYTES : Math.max(SHORT_BYTES, options.getPayloadSize());
         return new DnsQuery(
                 header,
                 question.getName(),

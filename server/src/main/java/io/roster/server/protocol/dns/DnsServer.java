@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
+import io.roster.server.client.ClientHosts;
+import io.roster.server.core.model.ListConsumer.Dialect;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -50,7 +52,7 @@ public final class DnsServer implements DnsHandler {
     private final BooleanSupplier mayMissInstances;
 
     /** The cached records of a type. */
-    private record RecordsKey(int type, boolean isLocation) {}
+    private record RecordsKey(int type) {}
 
     /**
      * @param self the address of this server
@@ -112,7 +114,8 @@ public final class DnsServer implements DnsHandler {
         } catch (DnsQuery.Refusal refusal) {
             return AnswerWriter.refusal(message, refusal.rcode());
         }
-        AnswerWriter answer = new AnswerWriter(query, isDatagram ? query.datagramBytes() : MAX_STREAM_BYTES);
+        int maxBytes = isDatagram ? Math.min(query.datagramBytes(), settings.maxUdpBytes()) : MAX_STREAM_BYTES;
+        AnswerWriter answer = new AnswerWriter(query, maxBytes);
         if (decision == AnswerLimit.Decision.TRUNCATE) {
             answer.truncated();
             return answer.finish(Rcode.NOERROR);
@@ -152,16 +155,7 @@ public final class DnsServer implements DnsHandler {
             // RFC 8482: all records of a name would be a long answer, which attackers like.
             return one(new HINFORecord(Name.root, DClass.IN, settings.ttlSeconds(), "RFC8482", ""));
         } else if (node instanceof DnsNode.Service service && ServiceRecords.TYPES.contains(type)) {
-            ServiceSnapshot snapshot = registry.lists().query(service.name(), VIEW, from::getHostAddress);
-            ServiceSnapshot origin = snapshot.origin();
-            if (origin != null
-                    && settings.hiddenNamespaces().contains(origin.service().namespace())) {
-                return RecordSet.EMPTY;
-            }
-            return snapshot.derived(VIEW)
-                    .get(
-                            new RecordsKey(type, service.isLocation()),
-                            () -> records.of(snapshot.select(VIEW).instances(), type, service.isLocation()));
+            return ofService(service, type, from);
         } else if (node instanceof DnsNode.Address address && type == ServiceRecords.typeOf(address.address())) {
             return one(records.address(Name.root, address.address()));
         } else if (node instanceof DnsNode.Reverse reverse && type == Type.PTR) {
@@ -172,6 +166,31 @@ public final class DnsServer implements DnsHandler {
             return one(new NSRecord(Name.root, DClass.IN, settings.ttlSeconds(), zones.server()));
         }
         return RecordSet.EMPTY;
+    }
+
+    private RecordSet ofService(DnsNode.Service service, int type, InetAddress from) {
+        ServiceSnapshot addresses = list(service, Dialect.DNS_ADDRESS, from);
+        // An alias can have no other records (RFC 2181, 10.1).
+        RecordSet alias = service.isLocation() ? RecordSet.EMPTY : ofList(addresses, Type.CNAME);
+        if (!alias.isEmpty() || type == Type.CNAME) {
+            return alias;
+        }
+        Dialect dialect = ServiceRecords.dialectOf(type);
+        return ofList(dialect == Dialect.DNS_ADDRESS ? addresses : list(service, dialect, from), type);
+    }
+
+    private ServiceSnapshot list(DnsNode.Service service, Dialect dialect, InetAddress from) {
+        return registry.lists().query(service.name(), VIEW, dialect, () -> ClientHosts.of(from.getHostAddress()));
+    }
+
+    private RecordSet ofList(ServiceSnapshot list, int type) {
+        ServiceSnapshot origin = list.origin();
+        if (origin != null
+                && settings.hiddenNamespaces().contains(origin.service().namespace())) {
+            return RecordSet.EMPTY;
+        }
+        return list.derived(VIEW)
+                .get(new RecordsKey(type), () -> records.of(list.select(VIEW).instances(), type));
     }
 
     private static RecordSet one(Record record) {

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param hiddenNamespaces DNS does not show their services
  * @param hasMetadata whether TXT records show the metadata of instances
  * @param answersPerSecond how many datagrams one network gets; 0: any number
+ * @param maxUdpBytes the longest answer in a datagram, even if the client accepts more
  */
 public record DnsSettings(
         String zone,
@@ -22,4 +23,5 @@ public record DnsSettings(
         List<IpNetwork> clients,
         Set<String> hiddenNamespaces,
         boolean hasMetadata,
-        int answersPerSecond) {}
+        int answersPerSecond,
+        int maxUdpBytes) {}

@@ -45,7 +45,15 @@ final class RecordSet {
     /** The sum of the weights until each record. */
     private final double[] weights;
 
+    /** How many records a complete answer has. */
+    private final int count;
+
     RecordSet(List<Entry> entries) {
+        this(entries, entries.size());
+    }
+
+    private RecordSet(List<Entry> entries, int count) {
+        this.count = count;
         records = new byte[entries.size()][];
         additional = new byte[records.length][];
         weights = new double[records.length];
@@ -62,6 +70,11 @@ final class RecordSet {
         }
     }
 
+    /** Each answer has only the record that is first. */
+    static RecordSet oneOf(List<Entry> entries) {
+        return new RecordSet(entries, Math.min(1, entries.size()));
+    }
+
     boolean isEmpty() {
         return records.length == 0;
     }
@@ -70,10 +83,10 @@ final class RecordSet {
     void writeTo(AnswerWriter answer) {
         int first = first();
         int added = 0;
-        while (added < records.length && answer.add(Section.ANSWER, records[(first + added) % records.length])) {
+        while (added < count && answer.add(Section.ANSWER, records[(first + added) % records.length])) {
             added++;
         }
-        if (added < records.length) {
+        if (added < count) {
             answer.truncated();
             return;
         }

@@ -3,6 +3,9 @@
 package io.roster.server.protocol.dns;
 
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ListConsumer.Dialect;
+import io.roster.server.core.model.TrafficShare;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.net.Inet4Address;
@@ -12,9 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.CNAMERecord;
@@ -30,30 +31,36 @@ import org.xbill.DNS.Type;
 record ServiceRecords(DnsZones zones, DnsSettings settings) {
 
     /** The types of the records that a service can have. */
-    static final Set<Integer> TYPES = Set.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
+    static final Set<Integer> TYPES = Set.of(Type.A, Type.AAAA, Type.CNAME, Type.SRV, Type.TXT);
 
     private static final int MAX_TEXT_BYTES = 255;
 
     /** Half of the longest answer. */
     private static final int MAX_RECORD_BYTES = 32_768;
 
-    /** SRV records have whole weights: these are hundredths, or less if a service has a very large weight. */
-    private static final double PARTS_OF_WEIGHT = 100;
+    /** HAProxy divides SRV weights by 256 and rounds up. So it gets 200, and is exact in steps of half a percent. */
+    private static final int LARGEST_WEIGHT = 200 * 256;
 
-    private static final int MAX_WEIGHT = 65_535;
+    /** The dialect of the list from which the records of a type are made. */
+    static Dialect dialectOf(int type) {
+        return switch (type) {
+            case Type.SRV -> Dialect.DNS_SRV;
+            case Type.TXT -> Dialect.ROSTER;
+            default -> Dialect.DNS_ADDRESS;
+        };
+    }
 
-    /** The records of a type; empty if the service has none. */
-    RecordSet of(List<Instance> listed, int type, boolean isLocation) {
+    /**
+     * The records of a type; empty if the service has none.
+     *
+     * @param listed the instances for {@link #dialectOf} the type
+     */
+    RecordSet of(List<Instance> listed, int type) {
         List<Instance> instances =
                 listed.stream().filter(instance -> instance.weight() > 0).toList();
-        // An alias can have no other records (RFC 2181, 10.1).
-        if (!isLocation
-                && instances.stream()
-                        .allMatch(instance -> Host.address(instance.key().ip()) == null)) {
-            return aliases(instances);
-        }
         return switch (type) {
             case Type.A, Type.AAAA -> addresses(instances, type);
+            case Type.CNAME -> aliases(instances);
             case Type.SRV -> locations(instances);
             case Type.TXT -> settings.hasMetadata() ? texts(instances) : RecordSet.EMPTY;
             default -> RecordSet.EMPTY;
@@ -77,37 +84,30 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
         return new RecordSet(entries);
     }
 
-    /** A service whose instances all have host names is an alias of the first one: a name can have only one alias. */
+    /** A name can have only one alias, so each response names one host. */
     private RecordSet aliases(List<Instance> instances) {
-        return instances.stream()
-                .map(instance -> host(instance.key().ip()))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .map(host -> new RecordSet(List.of(
-                        new RecordSet.Entry(1, new CNAMERecord(Name.root, DClass.IN, settings.ttlSeconds(), host)))))
-                .orElse(RecordSet.EMPTY);
+        return RecordSet.oneOf(instances.stream()
+                .filter(instance -> Host.address(instance.key().ip()) == null)
+                .map(instance -> new RecordSet.Entry(
+                        instance.weight(),
+                        new CNAMERecord(
+                                Name.root,
+                                DClass.IN,
+                                settings.ttlSeconds(),
+                                host(instance.key().ip()))))
+                .toList());
     }
 
     private RecordSet locations(List<Instance> instances) {
-        double largest = instances.stream().mapToDouble(Instance::weight).max().orElse(1);
-        double parts = Math.min(PARTS_OF_WEIGHT, MAX_WEIGHT / largest);
         List<RecordSet.Entry> entries = new ArrayList<>();
-        for (Instance instance : instances) {
-            InetAddress address = Host.address(instance.key().ip());
-            Name target = address == null ? host(instance.key().ip()) : zones.host(address);
-            if (target != null) {
-                int weight = (int) Math.max(1, Math.round(instance.weight() * parts));
-                Record record = new SRVRecord(
-                        Name.root,
-                        DClass.IN,
-                        settings.ttlSeconds(),
-                        0,
-                        weight,
-                        instance.key().port(),
-                        target);
-                entries.add(new RecordSet.Entry(
-                        instance.weight(), record, address == null ? null : address(target, address)));
-            }
+        for (TrafficShare share : TrafficShare.of(instances, LARGEST_WEIGHT)) {
+            InstanceKey key = share.instance().key();
+            InetAddress address = Host.address(key.ip());
+            Name target = address == null ? host(key.ip()) : zones.host(address);
+            Record record =
+                    new SRVRecord(Name.root, DClass.IN, settings.ttlSeconds(), 0, share.weight(), key.port(), target);
+            entries.add(new RecordSet.Entry(
+                    share.instance().weight(), record, address == null ? null : address(target, address)));
         }
         return new RecordSet(entries);
     }
@@ -168,12 +168,11 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
         return address instanceof Inet4Address ? Type.A : Type.AAAA;
     }
 
-    /** A host name of an instance; null if it is too long for DNS. */
-    private static @Nullable Name host(String text) {
+    private static Name host(String text) {
         try {
             return Name.fromString(text, Name.root);
         } catch (TextParseException notAName) {
-            return null;
+            throw new IllegalStateException("lists for DNS have only valid host names", notAName);
         }
     }
 }

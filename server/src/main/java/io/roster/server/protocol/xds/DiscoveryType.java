@@ -94,6 +94,7 @@ enum DiscoveryType {
 
     private static Listener listener(String name, String service) {
         HttpConnectionManager manager = HttpConnectionManager.newBuilder()
+                .setStatPrefix(service)
                 .setRds(Rds.newBuilder().setConfigSource(HERE).setRouteConfigName(service))
                 .addHttpFilters(HttpFilter.newBuilder()
                         .setName("envoy.filters.http.router")

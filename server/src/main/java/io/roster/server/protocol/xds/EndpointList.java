@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt32Value;
 import io.roster.proto.xds.Address;
 import io.roster.proto.xds.ClusterLoadAssignment;
@@ -12,17 +14,15 @@ import io.roster.proto.xds.Locality;
 import io.roster.proto.xds.LocalityLbEndpoints;
 import io.roster.proto.xds.SocketAddress;
 import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.ListConsumer;
-import io.roster.server.core.model.SelectedInstances;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficShare;
 import io.roster.server.core.model.View;
 import io.roster.server.text.Host;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Makes the endpoints of a service from its instances. gRPC distributes calls by the weights of localities and ignores those of
@@ -33,82 +33,61 @@ final class EndpointList {
     private static final String REGION = "region";
     private static final String ZONE = "zone";
 
-    /** Weights are whole numbers here: hundredths, or less if their sum would be too large. */
-    private static final double PARTS_OF_WEIGHT = 100;
+    private static final int LARGEST_WEIGHT = 1_000_000;
 
-    private static final double MAX_SUM = 4_000_000_000d;
+    /**
+     * Marking an endpoint as unhealthy is not enough. Envoy ignores the mark if most endpoints have it, and gRPC gives its
+     * share to the rest of its locality.
+     */
+    private static final View VIEW = View.of(List.of(), true);
 
     private EndpointList() {}
 
-    /** The instances that become one locality. */
-    private record Place(String region, String zone, double weight) {
-
-        static Place of(Instance instance) {
-            return new Place(
-                    instance.metadata().getOrDefault(REGION, ""),
-                    instance.metadata().getOrDefault(ZONE, instance.key().cluster()),
-                    instance.weight());
-        }
-    }
-
-    /** The endpoints of a service. Instances with host names are left out: xDS has only IP addresses here. */
+    /**
+     * The endpoints of a service. All count as healthy, so that only the protection threshold decides about unhealthy ones.
+     *
+     * @param snapshot the list for a consumer with the dialect of xDS
+     */
     static ClusterLoadAssignment of(ServiceSnapshot snapshot) {
-        SelectedInstances all = snapshot.select(View.ALL, ListConsumer.Dialect.XDS);
-        Map<Place, LocalityLbEndpoints.Builder> places = new LinkedHashMap<>();
-        Collection<Instance> instances = oneForEachAddress(all.instances());
-        double sum = instances.stream().mapToDouble(Instance::weight).sum();
-        double parts = Math.min(PARTS_OF_WEIGHT, MAX_SUM / Math.max(1, sum));
-        for (Instance instance : instances) {
-
-            places.computeIfAbsent(Place.of(instance), EndpointList::locality)
-                    .addLbEndpoints(LbEndpoint.newBuilder()
-                            .setEndpoint(Endpoint.newBuilder()
-                                    .setAddress(Address.newBuilder()
-                                            .setSocketAddress(SocketAddress.newBuilder()
-                                                    .setAddress(Host.bare(
-                                                            instance.key().ip()))
-                                                    .setPortValue(instance.key().port()))))
-                            .setHealthStatus(instance.isHealthy() ? HealthStatus.HEALTHY : HealthStatus.UNHEALTHY)
-                            .setLoadBalancingWeight(weight(instance.weight() * parts)));
+        List<Instance> instances = snapshot.select(VIEW).instances();
+        // grpc-java reads the weight of a locality as a signed number.
+        int scale = Math.min(LARGEST_WEIGHT, Integer.MAX_VALUE / Math.max(1, instances.size()));
+        // The key is encoded, because strings with unpaired surrogates may differ only before that.
+        Map<ByteString, LocalityLbEndpoints.Builder> localities = new LinkedHashMap<>();
+        for (TrafficShare share : TrafficShare.of(instances, scale)) {
+            Locality locality = locality(share.instance());
+            LocalityLbEndpoints.Builder endpoints = localities.computeIfAbsent(
+                    locality.toByteString(),
+                    first -> LocalityLbEndpoints.newBuilder().setLocality(locality));
+            endpoints
+                    .addLbEndpoints(endpoint(share))
+                    .setLoadBalancingWeight(
+                            UInt32Value.of(endpoints.getLoadBalancingWeight().getValue() + share.weight()));
         }
         ClusterLoadAssignment.Builder assignment =
                 ClusterLoadAssignment.newBuilder().setClusterName(ResourceNames.of(snapshot.service()));
-        places.forEach((place, endpoints) -> assignment.addEndpoints(
-                endpoints.setLoadBalancingWeight(weight(place.weight() * parts * endpoints.getLbEndpointsCount()))));
+        localities.values().forEach(assignment::addEndpoints);
         return assignment.build();
     }
 
-    /**
-     * An address can be in several clusters, but grpc-go refuses a list that has it twice. It gets the sum of their weights, or
-     * of the healthy ones if there are such.
-     */
-    private static Collection<Instance> oneForEachAddress(List<Instance> listed) {
-        Map<InetSocketAddress, Instance> merged = new LinkedHashMap<>();
-        for (Instance instance : listed) {
-            InetAddress ip = Host.address(instance.key().ip());
-            if (ip != null && instance.weight() > 0) {
-                merged.merge(new InetSocketAddress(ip, instance.key().port()), instance, EndpointList::merged);
-            }
-        }
-        return merged.values();
+    private static Locality locality(Instance instance) {
+        return Locality.newBuilder()
+                .setRegion(instance.metadata().getOrDefault(REGION, ""))
+                .setZone(instance.metadata().getOrDefault(ZONE, instance.key().cluster()))
+                .setSubZone(instance.weight() == 1 ? "" : "weight " + instance.weight())
+                .build();
     }
 
-    private static Instance merged(Instance first, Instance next) {
-        if (first.isHealthy() != next.isHealthy()) {
-            return first.isHealthy() ? first : next;
-        }
-        return first.withWeight(first.weight() + next.weight());
-    }
-
-    private static LocalityLbEndpoints.Builder locality(Place place) {
-        return LocalityLbEndpoints.newBuilder()
-                .setLocality(Locality.newBuilder()
-                        .setRegion(place.region())
-                        .setZone(place.zone())
-                        .setSubZone(place.weight() == 1 ? "" : "weight " + place.weight()));
-    }
-
-    private static UInt32Value weight(double parts) {
-        return UInt32Value.of((int) Math.max(1, Math.round(parts)));
+    private static LbEndpoint endpoint(TrafficShare share) {
+        InstanceKey key = share.instance().key();
+        SocketAddress.Builder address = SocketAddress.newBuilder()
+                .setAddress(InetAddresses.toAddrString(Objects.requireNonNull(Host.address(key.ip()))))
+                .setPortValue(key.port());
+        return LbEndpoint.newBuilder()
+                .setEndpoint(
+                        Endpoint.newBuilder().setAddress(Address.newBuilder().setSocketAddress(address)))
+                .setHealthStatus(HealthStatus.HEALTHY)
+                .setLoadBalancingWeight(UInt32Value.of(share.weight()))
+                .build();
     }
 }

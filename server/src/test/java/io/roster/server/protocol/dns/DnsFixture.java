@@ -33,16 +33,20 @@ final class DnsFixture {
 
     private final TestNode node = TestNode.withOneLoop();
     private final StreamClient provider = node.provider("provider");
-    private DnsServer server = server(0, false);
+    private DnsServer server = server(0, false, 1_232);
 
     boolean mayMissInstances;
 
     /** Replaces the server by one with other settings; the registry stays. */
     void configure(int answersPerSecond, boolean hasMetadata) {
-        server = server(answersPerSecond, hasMetadata);
+        server = server(answersPerSecond, hasMetadata, 1_232);
     }
 
-    private DnsServer server(int answersPerSecond, boolean hasMetadata) {
+    void allowDatagramsOf(int bytes) {
+        server = server(0, false, bytes);
+    }
+
+    private DnsServer server(int answersPerSecond, boolean hasMetadata, int maxUdpBytes) {
         return new DnsServer(
                 node.registry(),
                 new DnsSettings(
@@ -51,7 +55,8 @@ final class DnsFixture {
                         List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.0/8"))),
                         Set.of("secret"),
                         hasMetadata,
-                        answersPerSecond),
+                        answersPerSecond,
+                        maxUdpBytes),
                 address("10.9.9.9"),
                 new LongAdder(),
                 () -> mayMissInstances);

@@ -47,7 +47,13 @@ class DnsFuzzTest {
     private final DnsServer server = new DnsServer(
             TestNode.withOneLoop().registry(),
             new DnsSettings(
-                    "roster", 5, List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.1"))), Set.of(), true, 0),
+                    "roster",
+                    5,
+                    List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.1"))),
+                    Set.of(),
+                    true,
+                    0,
+                    1_232),
             CLIENT,
             new LongAdder(),
             () -> false);

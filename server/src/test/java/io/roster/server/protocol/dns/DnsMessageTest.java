@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
@@ -60,6 +62,20 @@ class DnsMessageTest {
         Message whole = dns.answer(DnsFixture.query("orders.svc.roster", Type.A), false);
         assertThat(whole.getSection(Section.ANSWER)).hasSize(200);
         assertThat(whole.getHeader().getFlag(Flags.TC)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1232, 8192, 74", "8192, 1232, 74", "8192, 8192, 200"})
+    void aDatagramIsAsLargeAsBothSidesAllow(int ofServer, int ofClient, int records) {
+        dns.allowDatagramsOf(ofServer);
+        dns.register(
+                "orders",
+                IntStream.range(0, 200).mapToObj(i -> "10.0.0." + i + ":80").toArray(String[]::new));
+        Message query = DnsFixture.query("orders.svc.roster", Type.A);
+        query.removeAllRecords(Section.ADDITIONAL);
+        query.addRecord(new OPTRecord(ofClient, 0, 0), Section.ADDITIONAL);
+
+        assertThat(dns.answer(query, true).getSection(Section.ANSWER)).hasSize(records);
     }
 
     @Test

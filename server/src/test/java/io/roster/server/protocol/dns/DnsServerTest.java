@@ -13,6 +13,7 @@ import io.roster.server.outcome.Ack;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,7 +88,7 @@ class DnsServerTest {
         dns.register(InstanceText.service("orders"), heavy, InstanceText.at("::1:81"));
         Message answer = dns.answer("_orders._tcp.svc.roster", Type.SRV);
         assertThat(DnsFixture.data(answer, Section.ANSWER))
-                .containsExactly("0 100 81 0-0-0-0-0-0-0-1.addr.roster.", "0 250 80 10-0-0-1.addr.roster.");
+                .containsExactly("0 20480 81 0-0-0-0-0-0-0-1.addr.roster.", "0 51200 80 10-0-0-1.addr.roster.");
         assertThat(DnsFixture.data(answer, Section.ADDITIONAL)).containsExactly("0:0:0:0:0:0:0:1", "10.0.0.1");
         assertThat(dns.records("0-0-0-0-0-0-0-1.addr.roster", Type.AAAA)).containsExactly("0:0:0:0:0:0:0:1");
     }
@@ -223,7 +224,7 @@ class DnsServerTest {
         assertThat(dns.records("orders.svc.roster", Type.SRV))
                 .as("an alias has no other records")
                 .containsExactly("db.example.com.");
-        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV)).containsExactly("0 100 80 db.example.com.");
+        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV)).containsExactly("0 51200 80 db.example.com.");
     }
 
     @Test
@@ -292,5 +293,61 @@ class DnsServerTest {
 
         assertThat(dns.answer("bills.svc.roster", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(dns.records("orders.svc.roster", Type.A)).containsExactly("10.0.0.1");
+    }
+
+    /** HAProxy divides by 256 and rounds up. */
+    @ParameterizedTest
+    @CsvSource({"1, 0.05, 2560", "0.004, 0.001, 12800", "10000, 5000, 25600", "10000, 0.001, 1"})
+    void weightsAreRelativeToTheLargestOne(double large, double small, int expected) {
+        dns.register(
+                InstanceText.service("orders"),
+                InstanceText.at("10.0.0.1:80").withWeight(large),
+                InstanceText.at("10.0.0.2:80").withWeight(small));
+
+        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV))
+                .containsExactlyInAnyOrder(
+                        "0 51200 80 10-0-0-1.addr.roster.", "0 " + expected + " 80 10-0-0-2.addr.roster.");
+    }
+
+    @Test
+    void anAddressInTwoClustersIsOneRecordWithBothWeights() {
+        dns.register("orders", "10.0.0.1:80/a", "10.0.0.1:80/b", "10.0.0.2:80");
+
+        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV))
+                .containsExactly("0 25600 80 10-0-0-2.addr.roster.", "0 51200 80 10-0-0-1.addr.roster.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.9:0", "fe80::1%eth0:80", "10.0.0.9:8080:80", "*.example.com:80", "a..b:80"})
+    void anInstanceThatCannotBeCalledHasNoServiceRecord(String address) {
+        dns.register("orders", address, "10.0.0.1:80");
+
+        assertThat(dns.records("_orders._tcp.svc.roster", Type.SRV))
+                .singleElement()
+                .asString()
+                .endsWith(" 80 10-0-0-1.addr.roster.");
+    }
+
+    @Test
+    void anAddressRecordNeedsNoPort() {
+        dns.register("orders", "10.0.0.9:0", "db.example.com:80");
+
+        assertThat(dns.records("orders.svc.roster", Type.A)).containsExactly("10.0.0.9");
+    }
+
+    @Test
+    void anAliasNamesEachHostAsOftenAsItsWeightSays() {
+        dns.register(
+                InstanceText.service("orders"),
+                InstanceText.at("a.example.com:80"),
+                InstanceText.at("b.example.com:80").withWeight(3),
+                InstanceText.at("10.0.0.1:80").withHealthy(false));
+
+        assertThat(Stream.generate(() -> dns.records("orders.svc.roster", Type.A))
+                        .limit(2_000))
+                .allMatch(records -> records.size() == 1)
+                .filteredOn(records -> records.contains("b.example.com."))
+                .hasSizeBetween(1_350, 1_650);
+        assertThat(dns.records("orders.svc.roster", Type.CNAME)).hasSize(1);
     }
 }

@@ -84,7 +84,7 @@ public final class DnsTarget implements FuzzTarget {
         if (response.getRcode() != Rcode.FORMERR && response.getRcode() != Rcode.NOTIMP) {
             Message query = new Message(input);
             assertThat(response.getQuestion()).isEqualTo(query.getQuestion());
-            int ofDatagram = query.getOPT() == null ? DnsQuery.SHORT_BYTES : DnsQuery.LONG_BYTES;
+            int ofDatagram = query.getOPT() == null ? DnsQuery.SHORT_BYTES : 1_232;
             assertThat(bytes).hasSizeLessThanOrEqualTo(isDatagram ? ofDatagram : 65_535);
         }
     }

@@ -150,4 +150,27 @@ class MetricsApiTest {
             assertThat(restarted.get("/prometheus").status()).isEqualTo(503);
         }
     }
+
+    @Test
+    void aDisabledInstanceStaysATarget() {
+        server.post("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80&enabled=false");
+        server.post("/v1/ns/instance?serviceName=orders&ip=10.0.0.2&port=80");
+        server.post("/v1/ns/instance?serviceName=bills&ip=10.0.0.3&port=80");
+        server.put("/v1/ns/instance?serviceName=bills&ip=10.0.0.3&port=80&enabled=false");
+
+        assertThat(server.bare("GET", "/v1/roster/targets", "").json().findValuesAsText("__meta_roster_enabled"))
+                .containsExactly("false", "false", "true");
+        assertThat(server.get("/prometheus").json()).hasSize(3);
+    }
+
+    @Test
+    void eachOfManyServicesHasItsTarget() {
+        for (int i = 0; i < 40; i++) {
+            server.post("/v1/ns/instance?ip=10.0.0.1&port=80&serviceName=s" + i);
+        }
+
+        assertThat(server.bare("GET", "/v1/roster/targets", "").json().findValuesAsText("__meta_roster_service"))
+                .hasSize(40)
+                .doesNotHaveDuplicates();
+    }
 }
