@@ -85,7 +85,7 @@ export function Import({ onClose, onDone }) {
         t('Of a database, dump only the tables config_info and tenant_info.')}`);
     }
     const request = { archive: await base64Of(file), ...fields, strict: true };
-    const result = await call('Config/Import', { ...request, checkOnly: true });
+    const result = await call('Config/Import', { ...request, checkOnly: true, listUnusable: true });
     if (edit === edits.current) setPreview({ request, result });
   };
   return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>

@@ -74,8 +74,7 @@ public record ImportCall(
         if (content.items().isEmpty()) {
             throw content.rejection(ConfigText.CORRECT_THEM.of());
         }
-        // A strict dry run shows them beside the other problems.
-        boolean showsUnusable = request.getCheckOnly() && request.getStrict();
+        boolean showsUnusable = request.getCheckOnly() && request.getListUnusable();
         if (!content.unusable().isEmpty() && !request.getForce() && !showsUnusable) {
             throw content.rejection(ConfigText.CORRECT_OR_FORCE.of());
         }

@@ -84,6 +84,7 @@ public final class ConfigImportCommand extends ServerCommand {
                 .setExisting(ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))
                 .setCheckOnly(isDryRun)
                 .setStrict(true)
+                .setListUnusable(true)
                 .setForce(isForced);
         List<String> leftOut = new ArrayList<>();
         if (file.isDirectory()) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,6 +89,16 @@ class ImportProblemsTest {
         assertThat(server.run(1, "config import " + directory)).contains("G/gbk", "UTF-8");
         assertThat(server.run(0, "config import --force " + directory)).contains("G/gbk (");
         assertThat(server.run(0, "config list").lines()).hasSize(3);
+    }
+
+    @Test
+    void aDryRunOfTheApiFailsUnlessItAsksForTheUnusableEntries() throws IOException {
+        byte[] zip = Files.readAllBytes(write("zip", Map.of("G/a", "1", "G/b c", "1")));
+        String call = "call Config/Import {\"checkOnly\":true,\"strict\":true,\"archive\":\""
+                + Base64.getEncoder().encodeToString(zip) + '"';
+
+        assertThat(server.run(1, call + "}")).contains("G/b c", "force");
+        assertThat(server.run(0, call + ",\"listUnusable\":true}")).contains("b c", "\"problem\"", "EFFECT_ADDED");
     }
 
     @Test
