@@ -43,8 +43,8 @@ public final class ConfigGetCommand extends SingleConfigCommand {
             names = "--exec",
             paramLabel = "COMMAND",
             description = "With --to: a shell command to run on this machine when the file is ready, and after each"
-                    + " change. If it fails, the previous content is put back. With --follow, that rejects the version, and the"
-                    + " command is retried.")
+                    + " change. If it fails with --follow, the version is rejected, the previous content is put back, and"
+                    + " the command is retried.")
     private @Nullable String command;
 
     @Option(
@@ -60,7 +60,7 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         checkOptions();
-        ReloadedFile reloaded = command == null ? null : new ReloadedFile(file, command);
+        ReloadedFile reloaded = command == null ? null : new ReloadedFile(file, command, isFollowing);
         if (isFollowing) {
             follow(server, reloaded, out);
             return;

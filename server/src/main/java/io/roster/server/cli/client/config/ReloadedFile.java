@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of {@code config get --to}, with the command of {@code --exec}. The file keeps only what the command has
+ * The file of {@code config get --to}, with the command of {@code --exec}. A followed file keeps only what the command has
  * accepted, since its application may restart at any time. One thread delivers, and holds this object's lock meanwhile;
  * any other may {@link #stop} it.
  */
@@ -31,6 +31,7 @@ final class ReloadedFile {
 
     private final OutputFile file;
     private final String command;
+    private final boolean restores;
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     /** Makes sure that no command starts unseen by {@link #stop}, and guards {@link #running}. */
@@ -44,20 +45,22 @@ final class ReloadedFile {
     /** @param isRestored whether the file has its previous content again */
     record Outcome(int exitCode, boolean isRestored) {}
 
-    ReloadedFile(OutputFile file, String command) {
+    /** @param restores whether a failed command puts the previous content back */
+    ReloadedFile(OutputFile file, String command, boolean restores) {
+        this.restores = restores;
         this.file = file;
         this.command = command;
     }
 
     /**
-     * Writes a content and runs the command. If that fails, the previous content is put back. Without one, the new one
+     * Writes a content and runs the command. If that fails, the previous content may be put back. Without one, the new one
      * stays: the command may fail only because its application needs the file to start.
      *
      * @throws CommandException if it is stopped meanwhile
      */
     synchronized Outcome deliver(byte[] content) throws IOException {
         checkNotStopping();
-        byte[] previous = hasNoAcceptedContent ? null : file.presentContent();
+        byte[] previous = restores && !hasNoAcceptedContent ? file.presentContent() : null;
         file.replace(content);
         int exitCode = -1;
         try {

@@ -85,6 +85,16 @@ class ConfigReloadTest {
     }
 
     @Test
+    void withoutFollowTheNewContentStaysAndTheExitCodeReportsTheFailure() throws IOException {
+        Path file = Files.writeString(folder.resolve("file"), "old\n");
+        server.put("site", "new\n");
+
+        server.run(1, "config get site --exec false --to " + file);
+
+        assertThat(text("file")).isEqualTo("new\n");
+    }
+
+    @Test
     void sigtermEndsTheCommandWithItsChildrenAndRejectsNothing() throws Exception {
         Files.writeString(folder.resolve("file"), "old\n");
         server.put("site", "new\n");
