@@ -41,7 +41,7 @@ class WallClockUsesTest {
             HttpConnections InstanceCalls LogLine LogPreparation Main NacosClientCalls NacosConnection
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
             ReplicaOwners RolloutChecks ScrapeTargets ServerBase ServiceDirectory ServiceSnapshot SetupBody
-            SnapshotStore Timeline UdpPush WatchCommand WatchStream WriteLogCommands
+            SnapshotStore TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
             """;
 
     /** They provide the clocks. */
