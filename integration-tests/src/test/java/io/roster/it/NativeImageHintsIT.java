@@ -33,7 +33,9 @@ class NativeImageHintsIT {
     /** Netty's native libraries need more, but an image without them uses the network and the TLS of the JDK. */
     private static final List<String> WITHOUT_NATIVE_LIBRARIES = List.of(
             "-Dio.grpc.netty.shaded.io.netty.transport.noNative=true",
-            "-Dio.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl=true");
+            "-Dio.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl=true",
+            "-Dio.roster.client.shaded.io.grpc.netty.shaded.io.netty.transport.noNative=true",
+            "-Dio.roster.client.shaded.io.grpc.netty.shaded.io.netty.handler.ssl.noOpenSsl=true");
 
     @TempDir
     private Path folder;
