@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
  */
 abstract class LoadBalancerContract {
 
-    /** gRPC chooses a locality at random. A count is so far from its mean in less than one of a million runs. */
-    private static final double DEVIATIONS = 5;
+    /** The balancers choose at random. A count is so far from its mean less than once in ten million times. */
+    private static final double DEVIATIONS = 6;
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private int hosts;
@@ -120,7 +120,7 @@ abstract class LoadBalancerContract {
     }
 
     private static void count(Balancer balancer, Map<String, Double> weights) throws Exception {
-        int calls = 400;
+        int calls = Math.max(400, 25 * weights.size());
         Map<String, Integer> counts = new TreeMap<>();
         for (int i = 0; i < calls; i++) {
             counts.merge(balancer.call(), 1, Integer::sum);
