@@ -48,7 +48,7 @@ final class ConfigImport
             this.properties = RosterProperties.of(binder);
             this.factory = new ClientFactory(
                     properties, RosterProperties.application(binder), new PropertiesConnectionDetails(binder, null));
-            this.imports = properties.enabled() ? ImportLifecycle.find(binder) : null;
+            this.imports = ImportLifecycle.find(binder);
             this.name = name;
             // A build machine need not reach the servers.
             this.isOptional = isOptional || Aot.isBuilding();
@@ -99,6 +99,9 @@ final class ConfigImport
         if (properties.config().importProfiles()) {
             profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
         }
+        if (!properties.enabled()) {
+            return all;
+        }
         for (Location each : all) {
             if (each.imports != null) {
                 // All are requested now, so that they wait for a server together.
@@ -135,6 +138,9 @@ final class ConfigImport
     public ConfigData load(ConfigDataLoaderContext context, Location location) {
         if (!location.properties.enabled()) {
             log.info("skipping " + location + ", because roster.enabled is false");
+            if (location.imports != null) {
+                location.imports.skip(location.toString());
+            }
             return new ConfigData(List.of());
         }
         if (location.imports != null) {

@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -31,6 +33,7 @@ final class ConfigImports implements AutoCloseable {
 
     private final Map<Login, RosterClient> clients = new HashMap<>();
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
+    private final Set<String> skipped = new ConcurrentSkipListSet<>();
     private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
@@ -44,6 +47,15 @@ final class ConfigImports implements AutoCloseable {
             subscribe(added, factory);
             return added;
         });
+    }
+
+    /** Notes an import that was not read because the starter was off. */
+    void skip(String location) {
+        skipped.add(location);
+    }
+
+    List<String> skipped() {
+        return List.copyOf(skipped);
     }
 
     /** Runs a task now and after each delivery. The connection is the final one: tests set the server late. */

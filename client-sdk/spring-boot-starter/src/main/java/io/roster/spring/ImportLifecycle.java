@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
@@ -82,6 +83,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             close(id);
         } else if (event instanceof ApplicationPreparedEvent prepared) {
             attach(id, imports, prepared.getApplicationContext());
+            checkSwitch(imports, prepared.getApplicationContext().getEnvironment());
             checkCiphertext(imports, prepared.getApplicationContext().getEnvironment());
         } else if (event instanceof ApplicationStartedEvent started
                 && !imports.all().isEmpty()) {
@@ -124,6 +126,22 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
                 close(id);
             }
         });
+    }
+
+    /** Spring reads the imports of {@code application.properties} before the files of the profiles. */
+    private static void checkSwitch(ConfigImports imports, ConfigurableEnvironment environment) {
+        boolean isEnabled =
+                Binder.get(environment).bind("roster.enabled", Boolean.class).orElse(true);
+        String advice = "Set roster.enabled in the file that has spring.config.import, on the command line or as"
+                + " ROSTER_ENABLED. Or move the import to the file of the profile.";
+        if (isEnabled && !imports.skipped().isEmpty()) {
+            throw new SetupException(
+                    String.join(", ", imports.skipped()) + " was skipped, because roster.enabled=true was set too late",
+                    advice);
+        } else if (!isEnabled && !imports.all().isEmpty()) {
+            LoggerFactory.getLogger(ImportLifecycle.class)
+                    .warn("{} was imported, because roster.enabled=false was set too late. {}", imports.all(), advice);
+        }
     }
 
     /** Before the first bean exists: it may send the ciphertext to a database. */

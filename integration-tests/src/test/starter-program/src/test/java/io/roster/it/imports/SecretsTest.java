@@ -183,6 +183,34 @@ class SecretsTest {
     }
 
     @Test
+    void aProfileThatTurnsTheStarterOnTooLateFailsTheStart(@TempDir Path files) throws Exception {
+        assertThatThrownBy(() -> startWithProfile(files, false))
+                .hasMessageContaining("db.yaml was skipped, because roster.enabled=true was set too late");
+    }
+
+    @Test
+    void aProfileThatTurnsTheStarterOffTooLateGetsAWarning(@TempDir Path files, CapturedOutput output)
+            throws Exception {
+        startWithProfile(files, true).close();
+
+        assertThat(output).contains("was imported, because roster.enabled=false was set too late");
+    }
+
+    /** The file of the profile turns the starter the other way. */
+    private static ConfigurableApplicationContext startWithProfile(Path files, boolean isEnabled) throws Exception {
+        Files.writeString(
+                files.resolve("application.properties"),
+                "spring.config.import=roster:db.yaml\nroster.enabled=" + isEnabled);
+        Files.writeString(files.resolve("application-prod.properties"), "roster.enabled=" + !isEnabled);
+        return application()
+                .run(
+                        "--roster.server=" + roster.address(),
+                        "--roster.token=" + token("shop"),
+                        "--spring.profiles.active=prod",
+                        "--spring.config.location=" + files.toUri());
+    }
+
+    @Test
     void theAdvisedGrantsSufficeToRegisterAndToReadASecret() {
         try (var context = start("shop", "db.yaml", "--roster.config.ciphertext=fail", "--roster.instance.port=80")) {
             assertThat(password(context)).isEqualTo("hunter2");
