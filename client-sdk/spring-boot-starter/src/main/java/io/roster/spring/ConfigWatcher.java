@@ -112,7 +112,7 @@ final class ConfigWatcher implements AutoCloseable {
         int reads = imported.reads();
         imported.use(next);
         try {
-            ciphertext.check(imported);
+            ciphertext.check(imports.all());
             if (refresh == null) {
                 next.config().ifPresent(config -> ConfigFormats.parse(imported.toString(), config));
             } else {
@@ -129,7 +129,7 @@ final class ConfigWatcher implements AutoCloseable {
             return false;
         }
         if (refresh == null || imported.reads() > reads) {
-            ciphertext.mark(imports.all());
+            ciphertext.mark(imports.all(), imported);
             needs.find(imports.all()).forEach(ImportedConfig::setRestartProperties);
             imported.accept();
             String keys = String.join(", ", imported.restartProperties());

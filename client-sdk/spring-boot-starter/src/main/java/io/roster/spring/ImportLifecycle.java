@@ -150,7 +150,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             Ciphertext ciphertext = new Ciphertext(
                     environment,
                     RosterProperties.of(Binder.get(environment)).config().ciphertext());
-            imports.all().forEach(ciphertext::check);
+            ciphertext.check(imports.all());
             ciphertext.mark(imports.all());
         }
     }

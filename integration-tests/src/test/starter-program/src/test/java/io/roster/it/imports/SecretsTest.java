@@ -173,6 +173,21 @@ class SecretsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fail", "warn"})
+    void aChangeThatUncoversTheCiphertextOfAnotherImportIsRejected(String policy) {
+        String name = "override-" + policy + ".yaml";
+        operator.configs().publish(name, "db.password: plain");
+        try (var context = start("reader", "db.yaml,roster:" + name, "--roster.config.ciphertext=" + policy)) {
+            awaitReport(name, "APPLIED");
+
+            operator.configs().publish(name, "other: 1");
+
+            awaitReport(name, "REJECTED", "ciphertext in db.password");
+            assertThat(password(context)).isEqualTo(policy.equals("fail") ? "plain" : sealed);
+        }
+    }
+
     @Test
     void ciphertextCanBeIgnored() {
         operator.configs().publish("ignored.yaml", "db.password: " + sealed);
