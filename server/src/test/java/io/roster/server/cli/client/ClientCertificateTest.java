@@ -168,6 +168,16 @@ class ClientCertificateTest {
         assertThat(works("user list")).contains("root");
     }
 
+    @Test
+    void anotherCertificateDoesNotActAsTheUserOfTheSavedLogin() {
+        works("login " + at(server.port()) + "--cert unlisted.pem --key unlisted.key --user root");
+        works("user list --cert unlisted.pem --key unlisted.key");
+
+        assertThat(fails("user list " + GATEWAY)).contains("permission denied");
+        works("login " + GATEWAY);
+        assertThat(fails("user list")).contains("permission denied");
+    }
+
     private void save(String name, TestCertificates.Issued issued) {
         issued.certificateIn(folder.resolve(name + ".pem"));
         issued.keyIn(folder.resolve(name + ".key"));

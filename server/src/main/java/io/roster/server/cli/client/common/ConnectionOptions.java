@@ -100,12 +100,16 @@ public final class ConnectionOptions {
             knownToken = knownToken == null ? new TokenFile(tokenFile) : knownToken;
             connection.use(knownToken);
         } else {
-            // No other server gets the saved token.
-            connection.use(Objects.requireNonNullElse(
-                            System.getenv(TOKEN), url(connection.address()).equals(saved.server()) ? saved.token() : "")
+            connection.use(Objects.requireNonNullElse(System.getenv(TOKEN), savedToken(connection.address(), saved))
                     .strip());
         }
         return connection;
+    }
+
+    /** No other server gets the saved token. Nor does it go with another certificate, whose subject it would replace. */
+    private String savedToken(ServerAddress address, SavedLogin saved) {
+        boolean hasSameCertificate = certificate == null || certificate.isSavedAs(saved.certificate());
+        return hasSameCertificate && url(address).equals(saved.server()) ? saved.token() : "";
     }
 
     private ServerAddress address(String text, SavedLogin saved) {

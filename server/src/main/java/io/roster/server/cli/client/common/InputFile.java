@@ -116,6 +116,11 @@ public final class InputFile extends FileArgument {
         return path().toAbsolutePath().toString();
     }
 
+    /** Whether {@link #nameToSave} has given this name. */
+    boolean isSavedAs(String name) {
+        return !isStream() && path().toAbsolutePath().toString().equals(name);
+    }
+
     /** The caller closes the result. So a second reader of standard input fails, and does not take it for empty. */
     InputStream open() throws IOException {
         if (isDirectory()) {
