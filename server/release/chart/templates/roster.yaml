@@ -24,7 +24,8 @@
 {{- end }}
 {{- $ports := include "roster.ports" . | fromJson }}
 {{- $security := .Values.podSecurityContext | default dict | deepCopy }}
-{{- if and (int $security.runAsUser) (not (hasKey $security "runAsNonRoot")) }}
+{{- $isRoot := eq (toString (.Values.securityContext).runAsUser) "0" }}
+{{- if and (int $security.runAsUser) (not $isRoot) (not (hasKey $security "runAsNonRoot")) }}
 {{- $_ := set $security "runAsNonRoot" true }}
 {{- end }}
 {{- $account := include "roster.serviceAccount" . | fromJson }}

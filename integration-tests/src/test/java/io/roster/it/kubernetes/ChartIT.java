@@ -133,6 +133,18 @@ class ChartIT {
     }
 
     @Test
+    void aContainerThatRunsAsRootIsNotForbiddenByItsPod() throws Exception {
+        Release release = Release.in(plane, "baseline");
+
+        assertThat(release.apply(ChartVersion.CURRENT, "--set securityContext.runAsUser=0")
+                        .succeeded())
+                .contains("WARNING: runAsUser=0");
+
+        JsonNode pod = release.get("statefulsets/roster").requiredAt("/spec/template/spec/securityContext");
+        assertThat(pod.has("runAsNonRoot")).isFalse();
+    }
+
+    @Test
     void aChangeOfReplicasThatTheServersCannotFollowIsRejected() throws Exception {
         Release release = Release.in(plane, "baseline");
         release.apply(ChartVersion.FIXED_MEMBERS, "").succeeded();
