@@ -225,7 +225,9 @@ final class ArchiveReader {
     }
 
     private ConfigArchive.Content content(UsableItems items, ConfigCheck.Source source, List<Sentence> warnings) {
-        if (items.isEmpty()) {
+        if (items.isEmpty() && !leftOut.isEmpty() && leftOut.stream().allMatch(ConfigArchive.LeftOut::isBlank)) {
+            throw invalid(leftOut.get(0).name() + " is blank", "a content");
+        } else if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
                     "a zip file with entries group/dataId, or an import with a group for all files");

@@ -125,6 +125,11 @@ public final class ConfigArchive {
     public record LeftOut(String name, String reason) {
         public static final String NOT_LISTED = "not in " + METADATA;
         public static final String ONLY_LISTED = "only in " + METADATA;
+        static final String BLANK = "blank";
+
+        boolean isBlank() {
+            return reason.equals(BLANK);
+        }
 
         @Override
         public String toString() {

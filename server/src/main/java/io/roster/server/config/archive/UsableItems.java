@@ -43,7 +43,7 @@ final class UsableItems {
      */
     void add(String name, ConfigArchive.Item item, boolean isText) {
         if (Work.run(() -> isBlank(item.content()))) {
-            leftOut.add(new ConfigArchive.LeftOut(Text.shown(name), "blank"));
+            leftOut.add(new ConfigArchive.LeftOut(Text.shown(name), ConfigArchive.LeftOut.BLANK));
             return;
         }
         try {

@@ -105,6 +105,8 @@ class ImportProblemsTest {
     void anImportOfNothingFailsAlsoWithForce() throws IOException {
         assertThat(server.run(1, "config import --force " + write("zip", Map.of("G/a b", "1", "G/c", ""))))
                 .contains("G/a b");
+        assertThat(server.run(1, "config import " + write("directory", Map.of("G/c", ""))))
+                .contains("G/c is blank (expected: a content)");
     }
 
     @Test
