@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An ordered log of commands on disk. Thread: any. */
 public interface CommandLog extends AutoCloseable {
@@ -29,6 +30,15 @@ public interface CommandLog extends AutoCloseable {
      * UnknownOutcomeException}.
      */
     CompletableFuture<Void> append(byte[] command);
+
+    /**
+     * The same if the command can join an entry that will be written anyway. Unlike {@link #append}, it never waits.
+     *
+     * @return null if the command was not taken
+     */
+    default @Nullable CompletableFuture<Void> tryAppend(byte[] command) {
+        return null;
+    }
 
     /**
      * Lets another server lead the log. The future fails with an IOException if it does not.

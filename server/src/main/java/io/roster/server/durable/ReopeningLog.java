@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ final class ReopeningLog implements AutoCloseable {
 
     /** Passes commands to the log, which may wait: for the disk, for Ratis, or until it is open. */
     private final ExecutorService writing;
+
+    /** The commands that {@link #writing} has not passed on yet. No later one may overtake them. */
+    private final AtomicInteger queued = new AtomicInteger();
 
     /** Guarded by this, like the next field. */
     private @Nullable CompletableFuture<CommandLog> opened;
@@ -164,12 +168,27 @@ final class ReopeningLog implements AutoCloseable {
     /** Writes a command after all earlier ones; see {@link CommandLog#append}. */
     CompletableFuture<Void> append(byte[] command) {
         CompletableFuture<CommandLog> log = open();
+        boolean isOpened = log.isDone();
         if (log.isCompletedExceptionally()) {
             return log.thenRun(() -> {});
         }
+        // Waking the writing thread for each command would take a tenth of the time of a write.
+        CompletableFuture<Void> joined =
+                isOpened && queued.get() == 0 ? log.join().tryAppend(command) : null;
+        if (joined != null) {
+            return joined;
+        }
+        queued.incrementAndGet();
         // Not chained to the log's future: that would not keep the order of the commands.
-        return CompletableFuture.completedFuture(command)
-                .thenComposeAsync(bytes -> log.join().append(bytes), writing);
+        return CompletableFuture.completedFuture(command).thenComposeAsync(bytes -> appendQueued(log, bytes), writing);
+    }
+
+    private CompletableFuture<Void> appendQueued(CompletableFuture<CommandLog> log, byte[] command) {
+        try {
+            return log.join().append(command);
+        } finally {
+            queued.decrementAndGet();
+        }
     }
 
     /** Closes the log for good. */

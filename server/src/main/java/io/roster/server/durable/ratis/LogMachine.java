@@ -62,6 +62,11 @@ final class LogMachine extends BaseStateMachine {
 
     private volatile Runnable request = () -> {};
 
+    /** Whether {@link #needsSnapshot} would return true. Changes nothing. */
+    boolean isLong() {
+        return bytesSinceSnapshot.get() >= Math.max(MIN_BYTES_PER_SNAPSHOT, snapshotBytes / 2);
+    }
+
     /** Why the last snapshot has failed, or empty. One that the leader sends also ends the problem. */
     private volatile String snapshotProblem = "";
 
@@ -103,8 +108,7 @@ final class LogMachine extends BaseStateMachine {
      */
     boolean needsSnapshot() {
         long since = bytesSinceSnapshot.get();
-        boolean isNeeded = since >= Math.max(MIN_BYTES_PER_SNAPSHOT, snapshotBytes / 2)
-                && bytesSinceSnapshot.compareAndSet(since, 0);
+        boolean isNeeded = isLong() && bytesSinceSnapshot.compareAndSet(since, 0);
         isSnapshotDue |= isNeeded;
         return isNeeded;
     }

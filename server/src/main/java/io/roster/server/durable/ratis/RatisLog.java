@@ -355,6 +355,12 @@ public final class RatisLog implements CommandLog {
         return writes.add(command);
     }
 
+    @Override
+    public @Nullable CompletableFuture<Void> tryAppend(byte[] command) {
+        // Requesting a snapshot may wait, so it is left to append.
+        return machine.isLong() ? null : writes.addToNext(command);
+    }
+
     private void takeSnapshotIfLong() {
         if (machine.needsSnapshot()) {
             requestSnapshot();

@@ -174,6 +174,22 @@ final class Writes {
         return write.result;
     }
 
+    /** See {@link CommandLog#tryAppend}. The answer to the entry that is under way sends the next one. */
+    @Nullable
+    CompletableFuture<Void> addToNext(byte[] command) {
+        if (copies.obstacle(applier.version(command)) != null) {
+            return null;
+        }
+        synchronized (this) {
+            if (underWay == null) {
+                return null;
+            }
+            Write write = new Write(command);
+            waiting.add(write);
+            return write.result;
+        }
+    }
+
     /** Ends all writes, because this server can write nothing any more: they may be on the disk or not. */
     void fail(IOException cause) {
         List<Write> open;
