@@ -84,10 +84,10 @@ class AuditTest extends Sites {
         assertThat(site.roster("audit", "ORDERS", "publish", "--since=1h", "--caller=anybody", "--kind=change"))
                 .hasLineCount(2)
                 .contains("/orders");
-        for (String none : List.of(
-                "--until=1h", "--until=1970-01-01", "--since=2999-01-01", "--caller=any", "--kind=denied", "target")) {
+        for (String none : List.of("--until=1h", "--until=1970-01-01", "--caller=any", "--kind=denied", "target")) {
             assertThat(site.roster("audit", none)).as(none).hasLineCount(1);
         }
+        assertThat(site.roster("audit", "--since=2999-01-01")).hasLineCount(2).contains("is in the future");
         assertThat(site.roster("audit", "--limit=1"))
                 .contains("Config.Delete", "older events")
                 .doesNotContain("stock");
