@@ -49,17 +49,21 @@ class LogHealthTest {
     void aLeaderThatLosesItsQuorumReportsOnlyThisOutage(@TempDir Path folder) throws Exception {
         try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
             logs.openAll();
-            Member leader = logs.members().get(0);
-            append(leader, "a");
-            // An earlier outage leaves a reason of its own.
-            leader.log().transferLead(logs.members().get(1).self()).get(60, TimeUnit.SECONDS);
+            append(logs.members().get(0), "a");
             eventually(() ->
-                    leader.log().view().leader().equals(logs.members().get(1).self()));
+                    logs.members().stream().allMatch(each -> each.applied().contains("a")));
+            // It leads later. An earlier outage as a follower leaves a reason of its own.
+            Member leader = logs.members().stream()
+                    .filter(member -> !member.self().equals(member.log().view().leader()))
+                    .findFirst()
+                    .orElseThrow();
             logs.disconnect(leader);
             CompletableFuture<Void> delayed = leader.append("b");
             logs.reconnect();
             eventually(delayed::isDone);
             append(leader, "c");
+            eventually(() ->
+                    logs.members().stream().allMatch(each -> each.applied().contains("c")));
             leader.log().transferLead(leader.self()).get(60, TimeUnit.SECONDS);
             long electedNs = System.nanoTime();
             eventually(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - electedNs) > LogHealth.SILENCE_MS);
