@@ -104,7 +104,8 @@ class MemberChangesTest {
         awaitMembers("ABCDE", "ABCDE");
         site('C').publish("a", "for all");
         site('D').awaitContent("a", "for all");
-        assertThat(site('A').roster("status")).contains(name('C') + " has a different member list");
+        // The replication stream from a restarted member may connect later than the Raft log.
+        eventually(() -> assertThat(site('A').roster("status")).contains(name('C') + " has a different member list"));
 
         // Its list does not even have the leader.
         lead('E');
