@@ -267,7 +267,7 @@ class StarterIT {
                         4, server.port(), "shop", 0, "--roster.timeout=1m", "--spring.config.import=roster:app.yaml")) {
             assertThat(shop.awaitEnd(Timeouts.PROCESS)).isTrue();
             assertThat(shop.output())
-                    .anyMatch(line -> line.contains("roster:app.yaml") && line.contains("does not exist"));
+                    .anyMatch(line -> line.contains("roster:public/DEFAULT_GROUP/app.yaml does not exist"));
         }
     }
 }
