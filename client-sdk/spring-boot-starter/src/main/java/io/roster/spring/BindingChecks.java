@@ -128,7 +128,7 @@ final class BindingChecks {
         }
     }
 
-    /** The supplier that Spring AOT generates must be told its bean. */
+    /** The supplier that Spring AOT generates needs the name of its bean. */
     private void create(String name, Supplier<?> supplier) {
         if (supplier instanceof InstanceSupplier<?> generated) {
             RegisteredBean bean = RegisteredBean.of(context.getBeanFactory(), name);

@@ -19,7 +19,7 @@ record ClientFactory(RosterProperties properties, String application, RosterConn
     }
 
     /**
-     * With its own cache: a read by the application must not save a content that the import has rejected.
+     * With its own cache: a read by the application must not save content that the import has rejected.
      *
      * @param renewed the bundle of the application's context once that exists, because only that one is reloaded
      */

@@ -202,7 +202,7 @@ final class ImportedConfig {
         return restartProperties;
     }
 
-    /** Sets the keys of the content in use that have ciphertext. The next report tells the server. */
+    /** Sets the keys of the content in use that have ciphertext. The server gets them with the next report. */
     synchronized void setSealedProperties(List<String> keys) {
         sealedProperties = keys;
     }

@@ -86,7 +86,7 @@ record IssuerEntry(
                         "the console's URL, ending in /ui/");
             }
         }
-        // In the body, Dex 2.45 would pass this secret on to whoever starts a device login: verifyUserCode in its
+        // In the body, Dex 2.45 would pass this secret on to anyone who starts a device login: verifyUserCode in its
         // server/deviceflowhandlers.go. Other providers accept only the method that the client is registered with.
         ProviderClient console =
                 new ProviderClient(id, nullToEmpty(clientSecret).strip(), SecretIn.HEADER);

@@ -39,7 +39,7 @@ final class ReloadedFile {
 
     private @Nullable Process running;
 
-    /** Whether the file was created for a content that the command has not accepted. */
+    /** Whether the file was created for content that the command has not accepted. */
     private boolean hasNoAcceptedContent;
 
     /** @param isRestored whether the file has its previous content again */
@@ -53,7 +53,7 @@ final class ReloadedFile {
     }
 
     /**
-     * Writes a content and runs the command. If that fails, the previous content may be put back. Without one, the new one
+     * Writes the file and runs the command. If that fails, the previous content may be put back. In a new file, the content
      * stays: the command may fail only because its application needs the file to start.
      *
      * @throws CommandException if it is stopped meanwhile
