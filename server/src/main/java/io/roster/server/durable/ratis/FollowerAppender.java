@@ -41,6 +41,9 @@ final class FollowerAppender extends LogAppenderBase {
     /** After a failed call, only empty ones are made until one is answered. A member that is down then costs little. */
     private boolean isProbing;
 
+    /** The commit index in the last call that the follower has accepted. */
+    private long acceptedCommit = RaftLog.INVALID_LOG_INDEX;
+
     FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
     }
@@ -164,7 +167,11 @@ final class FollowerAppender extends LogAppenderBase {
         if (hasCaughtUp) {
             follower.setAttemptedToInstallSnapshot();
         }
-        if (hasCaughtUp || request.getEntriesCount() > 0) {
+        // Ratis starts the election of a leadership transfer from here. Without heartbeats, a transfer in an idle log
+        // would time out if its first attempt fails.
+        boolean isHeartbeat = request.getLeaderCommit() == acceptedCommit;
+        acceptedCommit = request.getLeaderCommit();
+        if (hasCaughtUp || isHeartbeat || request.getEntriesCount() > 0) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
     }

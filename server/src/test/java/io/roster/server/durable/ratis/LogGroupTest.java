@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +131,23 @@ class LogGroupTest {
 
         follower.log().transferLead(follower.self()).get(60, TimeUnit.SECONDS);
 
+        eventually(() -> follower.log().view().leader().equals(follower.self()));
+    }
+
+    @Test
+    void aTransferOfLeadershipSurvivesALostCall() throws Exception {
+        logs.openAll();
+        append(first, "before");
+        Member follower = first.self().equals(first.log().view().leader()) ? second : first;
+        eventually(() -> follower.applied().contains("before"));
+        AtomicBoolean isLost = new AtomicBoolean();
+        logs.use((from, to, call, deliver) -> call.hasElect() && !isLost.getAndSet(true)
+                ? CompletableFuture.failedFuture(new IOException("the call is lost"))
+                : deliver.apply(call));
+
+        follower.log().transferLead(follower.self()).get(60, TimeUnit.SECONDS);
+
+        assertThat(isLost).isTrue();
         eventually(() -> follower.log().view().leader().equals(follower.self()));
     }
 
