@@ -17,6 +17,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditDetails;
+import io.roster.server.security.audit.AuditTargets;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.Text;
@@ -101,7 +102,7 @@ public final class ConfigPublisher {
         long count = commands.stream()
                 .filter(each -> !(each instanceof ConfigCommand.Own))
                 .count();
-        String subject = (count == 0 ? "the owner of" : Long.toString(count)) + " configurations in " + namespace;
+        String subject = AuditTargets.configurations(namespace, count);
         return executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), 0)
                 .thenApply(revision -> {
                     changes.add(count);
@@ -156,7 +157,7 @@ public final class ConfigPublisher {
                         throw rejection;
                     }
                     if (revision > 0) {
-                        details.add(0, "revision " + revision);
+                        details.add(0, AuditTargets.revision(revision));
                     }
                     access.audit().operated(caller, action, subject, details, "OK");
                     return revision;

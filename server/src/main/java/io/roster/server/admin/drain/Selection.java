@@ -20,6 +20,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.durable.DurableDrains;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.audit.AuditTargets;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ErrorText;
@@ -207,6 +208,6 @@ record Selection(
 
     @Override
     public String toString() {
-        return key == null ? drain.toString() : "instance " + key + " of " + service;
+        return key == null || service == null ? AuditTargets.drain(drain) : AuditTargets.instance(service, key);
     }
 }

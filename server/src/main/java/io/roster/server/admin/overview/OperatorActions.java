@@ -10,10 +10,8 @@ import io.roster.server.security.audit.AuditEvent;
 import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.audit.AuditSearch;
+import io.roster.server.security.audit.AuditTargets;
 import java.util.List;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class OperatorActions {
 
     private static final int MAX_KEPT = 500;
-
-    /** Audit events have no field for the namespace. These are the targets that name one. */
-    private static final Pattern NAMESPACE =
-            Pattern.compile("(?:^|^instance .+? of )([^/ ]+)/[^/]+/|(?: in namespace | configurations in )([^, ]+)");
 
     private final AuditLog audit;
 
@@ -72,14 +66,14 @@ final class OperatorActions {
 
     private static boolean isInConfigHistory(AuditEvent event) {
         return event.outcome().equals("OK")
-                && (event.detail().startsWith("revision ") || event.on().contains(" configurations in "))
+                && AuditTargets.hasRevision(event)
                 && (event.action().endsWith("StartRollout") || !event.action().endsWith("Rollout"))
                 && !event.action().endsWith("Quota");
     }
 
     private static boolean concerns(AuditEvent event, Visibility visible) {
-        Matcher named = NAMESPACE.matcher(event.on());
-        return !named.find() || visible.hasNamespace(Objects.requireNonNullElse(named.group(1), named.group(2)));
+        String namespace = AuditTargets.namespaceOf(event);
+        return namespace == null || visible.hasNamespace(namespace);
     }
 
     private static TimelineEvent message(AuditEvent event) {

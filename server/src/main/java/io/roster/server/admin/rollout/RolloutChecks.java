@@ -21,6 +21,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditLog;
+import io.roster.server.security.audit.AuditTargets;
 import io.roster.server.text.Sentence;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -307,7 +308,7 @@ public final class RolloutChecks implements AutoCloseable {
 
     /** Omits the reason, in which a client may quote the content. */
     private void audit(String action, ConfigKey key, Rollout rollout) {
-        audit.changedByServer(action, key.toString(), List.of("revision " + rollout.revision()));
+        audit.changedByServer(action, key.toString(), List.of(AuditTargets.revision(rollout.revision())));
     }
 
     private void onFailure(ConfigKey key, Throwable failure) {
