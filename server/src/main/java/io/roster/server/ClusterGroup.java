@@ -134,6 +134,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 base.access()::usersDigest,
                 base.streams()::count,
                 () -> durable != null && durable.isOpen(),
+                logMembers::onRefused,
                 base.access()::auditJoin);
         this.saved = new SavedCopies(
                 config.tokenKey().directory(), () -> membership.view().copies(), base.workers());

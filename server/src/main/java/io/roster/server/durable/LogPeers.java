@@ -49,6 +49,9 @@ public interface LogPeers {
 
         /** The answer; fails if there is none. Must not block. */
         CompletableFuture<LogAnswer> answer(LogCall call);
+
+        /** The port of a member has refused a connection, so its process has probably ended. Must not block. */
+        default void onRefused(String member) {}
     }
 
     /** The name of this server. */

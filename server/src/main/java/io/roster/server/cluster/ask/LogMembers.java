@@ -107,6 +107,14 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
                         answers.values().stream().map(LogAnswer::getStatus).toList());
     }
 
+    /** See {@link Handler#onRefused}. */
+    public void onRefused(String member) {
+        Handler present = handler;
+        if (present != null) {
+            present.onRefused(member);
+        }
+    }
+
     @Override
     public void answerWith(@Nullable Handler next) {
         handler = next;

@@ -131,6 +131,9 @@ final class Link {
         boolean wasDirect = calls.route() == null;
         if (wasDirect) {
             runs.lost().onDisconnect(ending == MemberTransport.Ending.ENDED);
+            if (ending == MemberTransport.Ending.ENDED) {
+                context.refusals().accept(member.name());
+            }
         }
         // A connection that has worked until now is tried once more.
         boolean isUnreachable = wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED;

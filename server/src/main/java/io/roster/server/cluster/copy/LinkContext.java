@@ -9,6 +9,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param routes finds a way to a member through other ones
  * @param access accepts the login tokens of the members
  * @param connected the members to which this server is connected
+ * @param refusals learns of each member whose port refuses a connection
  */
 record LinkContext(
         ClusterConfig config,
@@ -33,4 +35,5 @@ record LinkContext(
         AccessControl access,
         Supplier<String> usersDigest,
         SubscriberQuestions questions,
-        Supplier<List<String>> connected) {}
+        Supplier<List<String>> connected,
+        Consumer<String> refusals) {}

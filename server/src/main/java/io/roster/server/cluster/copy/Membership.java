@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ public final class Membership {
      * @param usersDigest see {@link AccessControl#usersDigest}
      * @param streams the number of this server's gRPC streams
      * @param hasLog whether this server has an open durable log
+     * @param refusals learns of each member whose port refuses a connection
      * @param joins learns which servers connect to this one
      */
     public Membership(
@@ -81,6 +83,7 @@ public final class Membership {
             Supplier<String> usersDigest,
             IntSupplier streams,
             BooleanSupplier hasLog,
+            Consumer<String> refusals,
             FeedServer.JoinListener joins) {
         this.members = members;
         this.config = config;
@@ -133,7 +136,8 @@ public final class Membership {
                 access,
                 usersDigest,
                 new SubscriberQuestions(feeds),
-                () -> view.beacon().getConnectedList());
+                () -> view.beacon().getConnectedList(),
+                refusals);
         this.links = new Links(members.others(), transports, context);
     }
 

@@ -35,6 +35,7 @@ final class GroupCalls implements LogPeers.Handler {
     private final LogHealth health;
     private final OtherCopies copies;
     private final Writes writes;
+    private final CrashElection election;
     private final Executor threads;
 
     /** Taken while a call of a leader is being written. */
@@ -53,6 +54,7 @@ final class GroupCalls implements LogPeers.Handler {
             LogHealth health,
             OtherCopies copies,
             Writes writes,
+            CrashElection election,
             Executor threads) {
         this.server = server;
         this.group = group;
@@ -63,6 +65,7 @@ final class GroupCalls implements LogPeers.Handler {
         this.health = health;
         this.copies = copies;
         this.writes = writes;
+        this.election = election;
         this.threads = threads;
     }
 
@@ -76,6 +79,11 @@ final class GroupCalls implements LogPeers.Handler {
                                 .setVersion(FormatVersions.KNOWN.newest()))
                         .build())
                 : CompletableFuture.failedFuture(new IOException("the durable log is being opened"));
+    }
+
+    @Override
+    public void onRefused(String member) {
+        election.onRefused(member);
     }
 
     @Override
@@ -93,7 +101,7 @@ final class GroupCalls implements LogPeers.Handler {
         return switch (call.getBodyCase()) {
             case STATUS ->
                 CompletableFuture.completedFuture(LogAnswer.newBuilder()
-                        .setStatus(group.status(machine.digests()).toBuilder()
+                        .setStatus(election.addTo(group.status(machine.digests()).toBuilder())
                                 .setCommonVersion(copies.commonVersion())
                                 .addAllSilent(
                                         call.getStatus().getWithSilent() ? health.silent(any -> true) : List.of()))

@@ -47,6 +47,10 @@ final class LogHealth {
         heardNs = nowNs.getAsLong();
     }
 
+    boolean hasHeardLeaderSince(long atNs) {
+        return heardNs - atNs > 0;
+    }
+
     /** Why this server receives no changes of the others; empty if it does. */
     String problem() {
         long silentMs = info.isLeader() ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs.getAsLong() - heardNs);

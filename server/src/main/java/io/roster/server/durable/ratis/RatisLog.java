@@ -231,8 +231,19 @@ public final class RatisLog implements CommandLog {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
             }
+            var election = new CrashElection(server, peers, group, health, callThreads);
             peers.answerWith(new GroupCalls(
-                    server, group, reconfiguration, machine, peers, promotion, health, copies, writes, callThreads));
+                    server,
+                    group,
+                    reconfiguration,
+                    machine,
+                    peers,
+                    promotion,
+                    health,
+                    copies,
+                    writes,
+                    election,
+                    callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup(canStartAlone);
             // From now on, only a lost mark is empty.

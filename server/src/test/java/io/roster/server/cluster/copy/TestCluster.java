@@ -160,6 +160,7 @@ final class TestCluster {
                 () -> "",
                 () -> 0,
                 () -> false,
+                refused -> {},
                 (member, from, refusal) -> {});
     }
 

@@ -107,6 +107,11 @@ final class ConnectedLogs implements AutoCloseable {
             return commands.all();
         }
 
+        /** This server finds the port of another one closed. */
+        void isRefusedBy(Member other) {
+            Objects.requireNonNull(handler).onRefused(other.name);
+        }
+
         void closeLog() throws IOException {
             if (log != null) {
                 log.close();
