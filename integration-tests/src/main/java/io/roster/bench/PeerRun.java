@@ -45,8 +45,8 @@ final class PeerRun {
             names = "--work",
             paramLabel = "WORK",
             split = ",",
-            description = "Compare only this work (peers only): register, fresh-register, query, fanout, idle, kill,"
-                    + " startup, durable or cluster. Default: all.")
+            description = "Compare only this work (peers only): register, fresh-register, query, config-reads,"
+                    + " fanout, idle, kill, startup, outage, durable or cluster. Default: all.")
     private List<String> work = List.of();
 
     @Option(
@@ -183,6 +183,7 @@ final class PeerRun {
      */
     private List<MeasuredServer> start(List<PeerWork> steps, List<Peer> peers, Servers servers, ClientLoops loops) {
         int nodes = steps.get(0).nodes();
+        servers.saveState(workload(steps.get(0)).needsSavedState());
         List<MeasuredServer> started = new ArrayList<>();
         for (Peer peer : peers) {
             if (steps.stream()

@@ -79,6 +79,20 @@ class BenchIT {
     }
 
     @Test
+    void configurationsAreReadOverTheNacosProtocol() throws IOException, InterruptedException {
+        JsonNode server = runOne("config-reads", "--wire=nacos").path("server");
+
+        assertThat(rounds(server, "RECEIVED_PER_OPERATION")).hasSize(ROUNDS).allMatch(bytes -> bytes > 100);
+    }
+
+    @Test
+    void allClientsReturnAfterEachOutage() throws IOException, InterruptedException {
+        JsonNode server = run(0, "outage", "--wire=nacos").get(0).path("server");
+
+        assertThat(rounds(server, "TIME_AFTER_START")).hasSize(ROUNDS).allMatch(ms -> ms > 0);
+    }
+
+    @Test
     @Tag("pre-release")
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
     void everyWorkloadRunsAgainstServerAndCeiling() throws IOException, InterruptedException {

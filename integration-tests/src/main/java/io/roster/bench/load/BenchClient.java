@@ -7,8 +7,10 @@ import io.roster.bench.wire.TransportListener;
 import io.roster.bench.wire.WireProtocol;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * where a method says otherwise.
  */
 public final class BenchClient implements TransportListener {
+
+    private static final long RETRY_MS = 500;
 
     private final int number;
     private final ClientTransport transport;
@@ -96,6 +100,19 @@ public final class BenchClient implements TransportListener {
         if (!request(request, dueNs, listener)) {
             backlog.add(() -> request(request, dueNs, listener));
         }
+    }
+
+    /** Repeats a request until its reply is the expected one, as the client of a server that is starting does. */
+    public void requestUntil(byte[] request, Predicate<byte[]> isExpected, Runnable done) {
+        requestOrQueue(request, System.nanoTime(), (requester, sentNs, reply) -> {
+            if (isExpected.test(reply)) {
+                done.run();
+            } else if (!isClosing) {
+                var unused = transport
+                        .loop()
+                        .schedule(() -> requestUntil(request, isExpected, done), RETRY_MS, TimeUnit.MILLISECONDS);
+            }
+        });
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one server and the first failure among them. Thread: any except the clients' loops. */
@@ -78,6 +79,11 @@ public final class ClientGroup implements AutoCloseable {
 
     /** Connects clients and waits until the server has accepted the handshakes of all. */
     public List<BenchClient> connect(int count, Lifetime lifetime) {
+        return connect(count, lifetime, client -> {});
+    }
+
+    /** The same with a task that each client runs on its loop as soon as it is accepted. */
+    public List<BenchClient> connect(int count, Lifetime lifetime, Consumer<BenchClient> onAccepted) {
         List<BenchClient> clients = new ArrayList<>(count);
         Semaphore permits = new Semaphore(MAX_CONNECTING);
         CountDownLatch accepted = new CountDownLatch(count);
@@ -86,6 +92,7 @@ public final class ClientGroup implements AutoCloseable {
             BenchClient client = open();
             clients.add(client);
             request(client, wire.hello(lifetime), () -> {
+                onAccepted.accept(client);
                 permits.release();
                 accepted.countDown();
             });

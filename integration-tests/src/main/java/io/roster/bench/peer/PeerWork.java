@@ -18,6 +18,7 @@ import java.util.List;
 public record PeerWork(String name, int nodes, String workload, Plan sizes, List<PeerFigure> figures) {
 
     private static final double US_TO_MS = 1e-3;
+    private static final double MS_TO_S = 1e-3;
     private static final double US_TO_S = 1e-6;
     private static final double B_TO_KIB = 1 / 1024.0;
     private static final double PERCENT = 100;
@@ -28,10 +29,12 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 register(),
                 freshRegister(),
                 query(),
+                configReads(),
                 fanout(),
                 idle(),
                 kill(),
                 startup(),
+                outage(),
                 writes(1, "durable", "persistent instances", 1),
                 writes(1, "durable", "persistent instances", 64),
                 writes(1, "config-publishes", "configurations", 1),
@@ -81,6 +84,24 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 "query",
                 Plan.of(10, 10, 100, 0, 3, 5, 1),
                 List.of(new PeerFigure("lists of 100 instances, 1/s", Figure.RATE, 1)));
+    }
+
+    /** A native list of 20 instances has about 1 KB. */
+    private static PeerWork configReads() {
+        return new PeerWork(
+                "config-reads",
+                Plan.of(1, 1, 20, 0, 5, 5, 1),
+                List.of(new PeerFigure("configurations of 1 KB, 64 at a time, 1/s", Figure.RATE, 1)));
+    }
+
+    private static PeerWork outage() {
+        return new PeerWork(
+                "outage",
+                Plan.of(1, 500, 10, 0, 0, 3, 1),
+                List.of(
+                        new PeerFigure("restart until 5,000 clients are back, s", Figure.TIME, MS_TO_S),
+                        new PeerFigure("of that, after the server listens, s", Figure.TIME_AFTER_START, MS_TO_S),
+                        new PeerFigure("server CPU until then, s", Figure.STARTUP_CPU, MS_TO_S)));
     }
 
     private static PeerWork register() {

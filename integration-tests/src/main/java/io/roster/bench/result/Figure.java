@@ -18,6 +18,7 @@ public enum Figure {
     LAST_P99("last subscriber p99", "us"),
     LAST_MAX("last subscriber max", "us"),
     TIME("time", "ms"),
+    TIME_AFTER_START("of that, after the servers listen", "ms"),
     MOVED("clients of the killed server", ""),
     LATE_CHECKS("checks more than 500 ms late", "%"),
     DISK_SYNCS("forced writes of the disk", "1/s"),

@@ -3,6 +3,7 @@
 package io.roster.bench.wire;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Reads single fields of encoded Nacos gRPC messages without decoding them. */
 public final class NacosFrame {
@@ -11,6 +12,10 @@ public final class NacosFrame {
     private static final byte[] REQUEST_ID = "\"requestId\":\"".getBytes(StandardCharsets.UTF_8);
 
     private static final byte[] SERVICE_NAME = "\"serviceName\":\"".getBytes(StandardCharsets.UTF_8);
+
+    private static final byte[] NAME = "\"name\":\"".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] IP = "\"ip\":".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] DATA_ID = "\"dataId\"".getBytes(StandardCharsets.UTF_8);
 
     /** The type stands in this many bytes at the start of a message. */
     private static final int HEAD_BYTES = 160;
@@ -53,11 +58,32 @@ public final class NacosFrame {
 
     /** The request id of a push that needs a response, or empty if it needs none. */
     static String requestId(byte[] push) {
-        int at = indexOf(push, REQUEST_ID, push.length);
+        return string(push, REQUEST_ID);
+    }
+
+    /** The service of a list with at least so many instances; null for a shorter list or another message. */
+    public static @Nullable String serviceWithAtLeast(int instances, byte[] push) {
+        byte[] list = Gzip.unpack(push);
+        int count = 0;
+        for (int at = indexOf(list, IP, list.length); at >= 0; at = indexOf(list, IP, at + 1, list.length)) {
+            count++;
+        }
+        String name = string(list, NAME);
+        return count < instances ? null : name.substring(name.lastIndexOf('@') + 1);
+    }
+
+    /** Whether the reply to a listener reports no change. */
+    public static boolean namesNoConfiguration(byte[] reply) {
+        return !contains(Gzip.unpack(reply), DATA_ID);
+    }
+
+    /** The string that follows a key, or empty. */
+    private static String string(byte[] push, byte[] key) {
+        int at = indexOf(push, key, push.length);
         if (at < 0) {
             return "";
         }
-        int start = at + REQUEST_ID.length;
+        int start = at + key.length;
         int end = start;
         while (end < push.length && push[end] != '"') {
             end++;
@@ -71,8 +97,12 @@ public final class NacosFrame {
     }
 
     private static int indexOf(byte[] message, byte[] wanted, int limit) {
+        return indexOf(message, wanted, 0, limit);
+    }
+
+    private static int indexOf(byte[] message, byte[] wanted, int from, int limit) {
         int last = Math.min(message.length, limit) - wanted.length;
-        for (int at = 0; at <= last; at++) {
+        for (int at = from; at <= last; at++) {
             int matched = 0;
             while (matched < wanted.length && message[at + matched] == wanted[matched]) {
                 matched++;

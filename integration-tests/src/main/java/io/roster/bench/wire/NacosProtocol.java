@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ public final class NacosProtocol implements WireProtocol {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SERVICE =
             "\"headers\":{},\"namespace\":\"public\",\"groupName\":\"DEFAULT_GROUP\",\"module\":\"naming\",\"serviceName\":\"";
+
+    private static final String CONFIGURATION = "\"group\":\"DEFAULT_GROUP\",\"tenant\":\"\",\"dataId\":\"";
 
     private final Security security;
 
@@ -122,6 +125,21 @@ public final class NacosProtocol implements WireProtocol {
                 "ConfigPublishRequest",
                 "{\"headers\":{},\"module\":\"config\",\"tenant\":\"\",\"group\":\"DEFAULT_GROUP\",\"dataId\":\"" + name
                         + "\",\"content\":\"" + content + "\",\"additionMap\":{\"type\":\"text\"}}");
+    }
+
+    /** Reads a configuration. */
+    public static byte[] read(String name) {
+        return payload("ConfigQueryRequest", "{\"headers\":{}," + CONFIGURATION + name + "\"}");
+    }
+
+    /** Listens to configurations whose contents all have the same digest. */
+    public static byte[] listen(List<String> names, String md5) {
+        return payload(
+                "ConfigBatchListenRequest",
+                names.stream()
+                        .map(name -> '{' + CONFIGURATION + name + "\",\"md5\":\"" + md5 + "\"}")
+                        .collect(Collectors.joining(
+                                ",", "{\"headers\":{},\"listen\":true,\"configListenContexts\":[", "]}")));
     }
 
     @Override

@@ -3,11 +3,14 @@
 package io.roster.bench.workload;
 
 import io.grpc.ManagedChannel;
+import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestStats;
 import io.roster.bench.result.Figure;
 import io.roster.bench.result.Measurement;
 import io.roster.bench.result.Round;
+import io.roster.bench.wire.Lifetime;
+import io.roster.bench.wire.NacosProtocol;
 import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.WireProtocol;
 import io.roster.proto.v1.ConfigGrpc;
@@ -19,9 +22,17 @@ import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Snapshot;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 
-/** Reads a configuration that is as long as a list of instances, and then that list, with several unary calls at a time. */
+/**
+ * Reads a configuration with several unary calls at a time. Over the native protocol, it is as long as a list of
+ * instances, and that list is read afterwards. Over Nacos's protocol it has 1 KB.
+ */
 final class ConfigReadsWorkload implements Workload {
+
+    private static final int NACOS_CONTENT_LENGTH = 1_024;
 
     private static final ConfigKey KEY =
             ConfigKey.newBuilder().setDataId("bench").build();
@@ -33,7 +44,7 @@ final class ConfigReadsWorkload implements Workload {
 
     @Override
     public boolean runsOver(WireProtocol wire) {
-        return wire instanceof NativeProtocol;
+        return wire instanceof NativeProtocol || wire instanceof NacosProtocol;
     }
 
     @Override
@@ -44,9 +55,35 @@ final class ConfigReadsWorkload implements Workload {
     @Override
     public Trial prepare(MeasuredServer server, Plan plan) {
         ClientGroup group = server.newClientGroup();
+        if (group.wire() instanceof NacosProtocol) {
+            return overNacos(server, group, plan);
+        }
         ManagedChannel channel = server.loops().openChannel(server.address());
         UnaryCalls calls = new UnaryCalls(plan.depth(64, group.wire()));
         return new Reads(server, group, channel, calls, plan);
+    }
+
+    private static Trial overNacos(MeasuredServer server, ClientGroup group, Plan plan) {
+        DurableProbe.awaitAll(server);
+        WireProtocol wire = group.wire();
+        List<BenchClient> clients = group.connect(plan.clients(1), Lifetime.CONNECTION);
+        BenchClient first = clients.get(0);
+        byte[] read = NacosProtocol.read(KEY.getDataId());
+        CountDownLatch readable = new CountDownLatch(1);
+        // Nacos acknowledges a publish before it can be read.
+        group.request(
+                first,
+                wire.publish(KEY.getDataId(), "x".repeat(NACOS_CONTENT_LENGTH)),
+                () -> first.requestUntil(read, wire::isSuccess, readable::countDown));
+        group.await(readable, "the configuration");
+        return new RepeatedRequests(
+                server,
+                group,
+                clients,
+                Collections.nCopies(clients.size(), read),
+                plan.depth(64, wire),
+                plan.rate(0),
+                plan.seconds(2));
     }
 
     private static final class Reads implements Trial {

@@ -95,18 +95,14 @@ interface ConfigWatchers extends AutoCloseable {
     final class OverNacos implements ConfigWatchers {
 
         private static final byte[] NOTIFICATION = "ConfigChangeNotifyRequest".getBytes(StandardCharsets.UTF_8);
-        private static final String NAME = "\"group\":\"DEFAULT_GROUP\",\"tenant\":\"\",\"dataId\":\"";
 
         private final ClientGroup group;
         private volatile Listener listener = NONE;
 
         OverNacos(MeasuredServer server, String dataId, int count) {
             group = server.newClientGroup();
-            byte[] query = NacosProtocol.payload("ConfigQueryRequest", "{\"headers\":{}," + NAME + dataId + "\"}");
-            byte[] listen = NacosProtocol.payload(
-                    "ConfigBatchListenRequest",
-                    "{\"headers\":{},\"listen\":true,\"configListenContexts\":[{" + NAME + dataId
-                            + "\",\"md5\":\"unknown\"}]}");
+            byte[] query = NacosProtocol.read(dataId);
+            byte[] listen = NacosProtocol.listen(List.of(dataId), "unknown");
             Arrivals first = new Arrivals(count);
             for (BenchClient client : group.connect(count, Lifetime.CONNECTION)) {
                 client.setPushListener((notified, message) -> {

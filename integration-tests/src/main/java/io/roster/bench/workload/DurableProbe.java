@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 /** Finds out when a server can write durable data. */
 final class DurableProbe {
 
-    private static final long INTERVAL_MS = 100;
-    private static final int MAX_ATTEMPTS = 600;
+    private static final long INTERVAL_MS = 50;
+    private static final int MAX_ATTEMPTS = 1_200;
 
     private DurableProbe() {}
 

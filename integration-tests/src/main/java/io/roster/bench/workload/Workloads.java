@@ -36,7 +36,8 @@ public final class Workloads {
             new MillionWorkload(),
             new FailoverWorkload(),
             new DurableFailoverWorkload(),
-            new JoinWorkload());
+            new JoinWorkload(),
+            new OutageWorkload());
 
     private Workloads() {}
 
