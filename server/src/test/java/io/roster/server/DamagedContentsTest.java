@@ -33,14 +33,19 @@ class DamagedContentsTest extends Sites {
 
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
 
+    /** Too large for a pack, so each has a file of its own. */
+    private static final String FORMER = "former".repeat(4_000);
+
+    private static final String HELLO = "hello".repeat(4_000);
+
     private Path data;
 
     @BeforeEach
     void publishAndStop() throws IOException {
         data = folder.resolve("data");
         try (Site site = site("data")) {
-            site.publish("app", "former");
-            site.publish("app", "hello");
+            site.publish("app", FORMER);
+            site.publish("app", HELLO);
         }
     }
 
@@ -53,43 +58,55 @@ class DamagedContentsTest extends Sites {
     @EnumSource
     void oneReadRepairsAllFilesWhileTheServerRuns(FileDamage damage) throws IOException {
         Site site = site("data");
-        site.publish("other", "after the snapshot");
+        site.publish("other", FORMER + HELLO);
         site.configs()
                 .startRollout(StartRolloutRequest.newBuilder()
-                        .setPublish(Site.publication("other", "canary"))
+                        .setPublish(Site.publication("other", HELLO + FORMER))
                         .setSteps("5%:1h")
                         .build());
-        List<String> contents = List.of("former", "hello", "after the snapshot", "canary");
+        List<String> contents = List.of(FORMER, HELLO, FORMER + HELLO, HELLO + FORMER);
         for (String content : contents) {
             eventually(() -> assertThat(fileOf(content)).exists());
             damage.applyTo(fileOf(content));
         }
 
-        assertThat(site.content("app")).isEqualTo("hello");
+        assertThat(site.content("app")).isEqualTo(HELLO);
         contents.forEach(content -> assertThat(fileOf(content)).hasContent(content));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDamagedPackIsRepairedWhileTheServerRuns(FileDamage damage) throws IOException {
+        try (Site site = site("data")) {
+            site.publish("small", "tiny");
+        }
+        Site site = site("data");
+        damage.applyTo(data.resolve("configs/packs/0.pack"));
+
+        assertThat(site.content("small")).isEqualTo("tiny");
     }
 
     @Test
     void aSnapshotRecoverAndRestoreRepairWhatTheyRead() throws IOException {
-        FileDamage.FLIPPED.applyTo(fileOf("former"));
+        FileDamage.FLIPPED.applyTo(fileOf(FORMER));
         site("data").close();
-        assertThat(fileOf("former")).hasContent("former");
+        assertThat(fileOf(FORMER)).hasContent(FORMER);
 
-        FileDamage.FLIPPED.applyTo(fileOf("former"));
+        FileDamage.FLIPPED.applyTo(fileOf(FORMER));
         FILES.recover(data);
-        assertThat(fileOf("former")).hasContent("former");
+        assertThat(fileOf(FORMER)).hasContent(FORMER);
 
         FILES.backUp(data, folder.resolve("backup"));
         Leftovers.delete(data.resolve("durable"));
-        FileDamage.FLIPPED.applyTo(fileOf("former"));
+        FileDamage.FLIPPED.applyTo(fileOf(FORMER));
         FILES.restore(folder.resolve("backup"), data);
-        assertThat(site("data").contents("app")).containsExactly("former", "hello");
+        assertThat(site("data").contents("app")).containsExactly(FORMER, HELLO);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"FLIPPED", "DELETED"})
     void aBackupIsCompleteAndOnlyReadsTheDataDirectory(FileDamage damage) throws IOException {
-        damage.applyTo(fileOf("hello"));
+        damage.applyTo(fileOf(HELLO));
         Map<Path, Object> before = modificationTimes();
 
         FILES.backUp(data, folder.resolve("backup"));
@@ -97,7 +114,7 @@ class DamagedContentsTest extends Sites {
         assertThat(modificationTimes()).isEqualTo(before);
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("data", "backup");
         FILES.restore(folder.resolve("backup"), folder.resolve("restored"));
-        assertThat(site("restored").contents("app")).containsExactly("former", "hello");
+        assertThat(site("restored").contents("app")).containsExactly(FORMER, HELLO);
     }
 
     private Map<Path, Object> modificationTimes() throws IOException {
@@ -110,7 +127,7 @@ class DamagedContentsTest extends Sites {
     @Test
     void aContentThatTheLogHasLostTooCanBePublishedAgain() throws IOException {
         Site site = site("data");
-        FileDamage.FLIPPED.applyTo(fileOf("hello"));
+        FileDamage.FLIPPED.applyTo(fileOf(HELLO));
         for (Path file : DataFiles.in(data)) {
             if (DataFiles.kind(file).matches("snapshot.N_N|log_N-N")) {
                 FileDamage.EMPTIED.applyTo(data.resolve(file));
@@ -120,12 +137,12 @@ class DamagedContentsTest extends Sites {
                         .get(GetConfigRequest.newBuilder()
                                 .setKey(Site.config("app"))
                                 .build()))
-                .hasMessageContainingAll(fileOf("hello").toString(), "Publish the same content again");
+                .hasMessageContainingAll(fileOf(HELLO).toString(), "Publish the same content again");
 
-        site.publish("app", "hello");
-        assertThat(site.content("app")).isEqualTo("hello");
+        site.publish("app", HELLO);
+        assertThat(site.content("app")).isEqualTo(HELLO);
         site.close();
-        assertThat(site("data").content("app")).isEqualTo("hello");
+        assertThat(site("data").content("app")).isEqualTo(HELLO);
     }
 
     /** The command line prints an IOException as one line. */

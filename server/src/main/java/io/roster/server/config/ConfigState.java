@@ -10,7 +10,6 @@ import io.roster.server.core.model.Lineage;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -320,18 +319,17 @@ public final class ConfigState {
     /**
      * Removes those of some contents that no version has. Waits for the disk.
      *
-     * @param files what {@link ContentStore#oldFiles} returned
+     * @param old what {@link ContentStore#old} returned
      */
-    public synchronized void removeUnusedContents(Set<String> files) {
-        Set<String> unused = new HashSet<>(files);
+    public synchronized void removeUnusedContents(OldContents old) {
         for (ConfigEntry entry : entries.values()) {
             for (ConfigVersion version : entry.history()) {
                 if (!version.isRemoval()) {
-                    unused.remove(version.digest().sha256Text());
+                    old.keep(version.digest());
                 }
             }
         }
-        contents.remove(unused);
+        contents.remove(old);
     }
 
     /** Whether all contents have files. */

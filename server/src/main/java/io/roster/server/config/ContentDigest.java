@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -45,6 +46,16 @@ public final class ContentDigest {
     /** The digest whose parts were stored. */
     public static ContentDigest of(int length, byte[] sha256, byte[] md5) {
         return new ContentDigest(length, ByteBuffer.wrap(sha256), ByteBuffer.wrap(md5));
+    }
+
+    /** A digest without MD5, which is only good for finding a content. */
+    static ContentDigest ofSha256(int length, byte[] sha256) {
+        return of(length, Arrays.copyOf(sha256, 32), new byte[16]);
+    }
+
+    /** Whether this is the digest of a content. */
+    boolean matches(byte[] content) {
+        return Arrays.equals(Hashing.sha256().hashBytes(content).asBytes(), sha256());
     }
 
     /** The length of the content in bytes. */

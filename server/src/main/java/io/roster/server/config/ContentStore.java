@@ -4,8 +4,7 @@ package io.roster.server.config;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.roster.server.files.AtomicFiles;
-import io.roster.server.files.FileSlices;
+import com.google.common.collect.Maps;
 import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
@@ -13,34 +12,26 @@ import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The contents of configurations, each in a file that has its digest as its name. Contents that were used lately are
- * also in memory. The files are a cache of the Raft log and its snapshots: each read verifies its file, and lost or
+ * The contents of configurations, by their digests. They are in {@link ContentFiles}, and those that were used lately are
+ * also in memory. The files are a cache of the Raft log and its snapshots: each read verifies its content, and lost or
  * damaged ones are rebuilt from the {@link Origin}. So they can be written later, all at once: otherwise each forced
  * write of the log would also have to write them. Thread: any that may wait for the disk, except for {@link #cached}
  * and {@link #executorFor}.
@@ -60,9 +51,6 @@ public final class ContentStore implements AutoCloseable {
 
     /** A new snapshot may replace the files that a search is reading. */
     private static final int SEARCH_ATTEMPTS = 2;
-
-    /** A content may be written some time before the command that needs it takes effect. */
-    private static final long UNUSED_MS = TimeUnit.HOURS.toMillis(1);
 
     private static final long WRITE_AFTER_MS = 500;
 
@@ -89,10 +77,10 @@ public final class ContentStore implements AutoCloseable {
     private final Cache<ContentDigest, byte[]> large =
             CacheBuilder.newBuilder().weakValues().build();
 
-    private final Path directory;
+    private final ContentFiles files;
 
-    /** The directories in which a file is looked for; only {@link #directory} is written. */
-    private final List<Path> readable;
+    /** The directories in which a file is looked for; only {@link #files} is written. */
+    private final List<ContentFiles> readable;
 
     private final Origin origin;
 
@@ -131,7 +119,7 @@ public final class ContentStore implements AutoCloseable {
      * @param directory is created with the first content
      */
     public ContentStore(Path directory, Workers workers) {
-        this(directory, List.of(directory), receiver -> {}, workers.open(LARGE_READS), workers.open(WRITES));
+        this(List.of(new ContentFiles(directory)), receiver -> {}, workers.open(LARGE_READS), workers.open(WRITES));
     }
 
     /** A store for work on files outside a running server, or one that stays empty. */
@@ -139,26 +127,23 @@ public final class ContentStore implements AutoCloseable {
         this(directory, new Workers());
     }
 
-    private ContentStore(Path directory, List<Path> readable, Origin origin, Lane largeReads, Lane writes) {
+    /** @param readable the last one is written */
+    private ContentStore(List<ContentFiles> readable, Origin origin, Lane largeReads, Lane writes) {
         this.largeReads = largeReads;
         this.writes = writes;
-        this.directory = directory;
+        this.files = readable.get(readable.size() - 1);
         this.readable = readable;
         this.origin = origin;
     }
 
     /** A store with the same files, which it can rebuild. */
     public ContentStore rebuiltFrom(Origin source) {
-        return new ContentStore(directory, readable, source, largeReads, writes);
+        return new ContentStore(readable, source, largeReads, writes);
     }
 
     /** A store that only reads the files of this one, and writes those that are missing to another directory. */
     public ContentStore writingTo(Path scratch) {
-        return new ContentStore(scratch, List.of(directory, scratch), origin, largeReads, writes);
-    }
-
-    private static Path file(Path root, String name) {
-        return root.resolve(name.substring(0, 2)).resolve(name);
+        return new ContentStore(List.of(files, new ContentFiles(scratch)), origin, largeReads, writes);
     }
 
     /**
@@ -170,7 +155,7 @@ public final class ContentStore implements AutoCloseable {
         ContentDigest digest = ContentDigest.of(content);
         if (unwritten.putIfAbsent(digest, content) == null) {
             if (unwrittenBytes.addAndGet(content.length) > MAX_UNWRITTEN_BYTES) {
-                write(digest, content);
+                write(Map.of(digest, content));
             } else if (isWritingPlanned.compareAndSet(false, true)) {
                 writes.after(WRITE_AFTER_MS, this::writeLater);
             }
@@ -192,44 +177,30 @@ public final class ContentStore implements AutoCloseable {
     /** Writes all files. The store can still be used afterwards. */
     @Override
     public void close() {
-        unwritten.forEach(this::write);
+        write(unwritten);
     }
 
     /** Deletes the directory that this store writes, and forgets the contents without a file. */
     public synchronized void discard() {
         unwritten.clear();
         unwrittenBytes.set(0);
-        Leftovers.delete(directory);
+        Leftovers.delete(files.directory());
     }
 
-    /** One at a time, so that {@link #close} also waits for the file that another thread has begun. */
-    private synchronized void write(ContentDigest digest, byte[] content) {
-        if (!unwritten.containsKey(digest)) {
-            return;
-        }
+    /** One at a time, so that {@link #close} also waits for the files that another thread has begun. */
+    private synchronized void write(Map<ContentDigest, byte[]> contents) {
+        Map<ContentDigest, byte[]> due = Map.copyOf(contents);
         try {
-            if (!has(digest.sha256Text(), content)) {
-                writeFile(digest, content);
-            }
+            files.write(Maps.filterEntries(due, each -> !has(each.getKey(), each.getValue())));
         } catch (IOException failure) {
             throw new UncheckedIOException(
-                    "the content of a configuration cannot be written to " + directory + ": "
+                    "the content of a configuration cannot be written to " + files.directory() + ": "
                             + PrivateFiles.problem(failure),
                     failure);
         }
-        if (unwritten.remove(digest) != null) {
-            unwrittenBytes.addAndGet(-content.length);
-        }
-    }
-
-    private synchronized void writeFile(ContentDigest digest, byte[] content) throws IOException {
-        Path file = file(directory, digest.sha256Text());
-        AtomicFiles.replace(file, draft -> {
-            try {
-                PrivateFiles.write(draft, content);
-            } catch (NoSuchFileException firstOfItsDirectory) {
-                PrivateFiles.createDirectories(file.resolveSibling("."));
-                PrivateFiles.write(draft, content);
+        due.forEach((digest, content) -> {
+            if (unwritten.remove(digest) != null) {
+                unwrittenBytes.addAndGet(-content.length);
             }
         });
     }
@@ -241,31 +212,13 @@ public final class ContentStore implements AutoCloseable {
      * @throws UncheckedIOException if the disk refuses it
      */
     public void restore(byte[] sha256, byte[] content) {
-        if (sha256.length == 0 || !has(HexFormat.of().formatHex(sha256), content)) {
+        if (sha256.length == 0 || !has(ContentDigest.ofSha256(content.length, sha256), content)) {
             put(content);
         }
     }
 
-    private boolean has(String name, byte[] content) {
-        for (Path root : readable) {
-            Path file = file(root, name);
-            // File.length needs one system call and returns 0 for a missing file.
-            if (file.toFile().length() == content.length && Arrays.equals(bytes(file, content.length), content)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The first bytes of a file, or null if it cannot be read. A damaged file may be larger than the heap. */
-    private static byte @Nullable [] bytes(Path file, int length) {
-        try (InputStream input = FileSlices.open(file)) {
-            byte[] content = new byte[length];
-            return input.readNBytes(content, 0, length) == length ? content : null;
-        } catch (IOException unreadable) {
-            log.debug("{}", PrivateFiles.problem(unreadable));
-            return null;
-        }
+    private boolean has(ContentDigest digest, byte[] content) {
+        return readable.stream().anyMatch(each -> each.has(digest, content));
     }
 
     private void cache(ContentDigest digest, byte[] content) {
@@ -322,9 +275,9 @@ public final class ContentStore implements AutoCloseable {
     }
 
     private byte @Nullable [] verified(ContentDigest digest) {
-        for (Path root : readable) {
-            byte[] content = bytes(file(root, digest.sha256Text()), digest.length());
-            if (content != null && ContentDigest.of(content).equals(digest)) {
+        for (ContentFiles each : readable) {
+            byte[] content = each.read(digest);
+            if (content != null) {
                 return content;
             }
         }
@@ -332,7 +285,7 @@ public final class ContentStore implements AutoCloseable {
     }
 
     private byte[] repair(ContentDigest digest) throws IOException {
-        Path file = file(readable.get(0), digest.sha256Text());
+        Path file = readable.get(0).fileOf(digest);
         synchronized (searching) {
             // The search of another thread may have rebuilt it.
             byte[] content = verified(digest);
@@ -347,7 +300,7 @@ public final class ContentStore implements AutoCloseable {
             }
             if (content == null) {
                 throw new IOException(file + " is damaged or missing, and so is its content in the Raft log. Publish"
-                        + " the same content again, copy the file from another member, or restore a backup");
+                        + " the same content again, or restore a backup");
             }
             return content;
         }
@@ -364,12 +317,12 @@ public final class ContentStore implements AutoCloseable {
                     found.set(content);
                 }
                 try {
-                    if (isWritable.get() && !has(digest.sha256Text(), content)) {
-                        writeFile(digest, content);
+                    if (isWritable.get() && !has(digest, content)) {
+                        files.write(Map.of(digest, content));
                     }
                 } catch (IOException failure) {
                     isWritable.set(false);
-                    log.warn("{} cannot be repaired: {}", directory, PrivateFiles.problem(failure));
+                    log.warn("{} cannot be repaired: {}", files.directory(), PrivateFiles.problem(failure));
                 }
             });
         } catch (IOException failure) {
@@ -380,44 +333,24 @@ public final class ContentStore implements AutoCloseable {
 
     /** Whether all these contents have files. Those are verified when they are read. */
     boolean hasAll(Stream<ContentDigest> digests) {
-        Set<String> present = new HashSet<>();
-        for (Path root : readable) {
-            String[] parts = root.toFile().list();
-            for (String part : parts == null ? new String[0] : parts) {
-                String[] names = root.resolve(part).toFile().list();
-                present.addAll(names == null ? List.of() : List.of(names));
-            }
-        }
-        return digests.allMatch(digest -> present.contains(digest.sha256Text()) || unwritten.containsKey(digest));
+        List<Predicate<ContentDigest>> listings =
+                readable.stream().map(ContentFiles::listing).toList();
+        return digests.allMatch(
+                digest -> unwritten.containsKey(digest) || listings.stream().anyMatch(listed -> listed.test(digest)));
     }
 
-    /** The names of the files that were written some time ago, including incomplete ones. */
-    public Set<String> oldFiles() {
-        if (!Files.isDirectory(directory)) {
-            return Set.of();
-        }
-        long before = System.currentTimeMillis() - UNUSED_MS;
-        try (Stream<Path> files = Files.find(
-                directory,
-                2,
-                (file, attributes) -> attributes.isRegularFile()
-                        && attributes.lastModifiedTime().toMillis() < before
-                        && file.getFileName().toString().length() >= 64)) {
-            return files.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
-        } catch (IOException | UncheckedIOException failure) {
-            log.warn("the contents of configurations in {} cannot be listed: {}", directory, failure.getMessage());
-            return Set.of();
-        }
+    /** The contents that were written some time ago. */
+    public OldContents old() {
+        return files.old();
     }
 
-    /** Removes files by their names. */
-    void remove(Set<String> names) {
-        for (String name : names) {
-            try {
-                Files.deleteIfExists(file(directory, name));
-            } catch (IOException failure) {
-                log.warn("an unused content cannot be removed: {}", failure.getMessage());
-            }
-        }
+    /** Removes contents. {@link #compact} frees the space of the small ones. */
+    void remove(OldContents unused) {
+        files.remove(unused);
+    }
+
+    /** Frees the space of removed contents. It may rewrite all small contents, so hold no lock. */
+    public void compact() {
+        files.compact();
     }
 }

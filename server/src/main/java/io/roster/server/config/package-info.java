@@ -4,7 +4,7 @@
  * Configurations and their versions, independent of the registry.
  *
  * <p>{@code ConfigState} holds the versions that each {@code ConfigCommand} produces, and {@code ContentStore} keeps
- * contents in files. Readers use the same objects, so they see acknowledged writes. Listeners of all protocols wait in
+ * contents on disk. Readers use the same objects, so they see acknowledged writes. Listeners of all protocols wait in
  * {@code ListeningClients}, indexed by key; only prefix watches are checked on every change.
  *
  * <p>{@code ConfigState.resolve} gives a client's version on every protocol. From the nearest namespace, it takes a gray

@@ -4,6 +4,8 @@ package io.roster.server.durable;
 
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
+import io.roster.server.config.ContentStore;
+import io.roster.server.config.OldContents;
 import io.roster.server.core.model.Drain;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class LogApplier implements CommandLog.Applier {
 
     /** Looking for unused contents reads the times of all files, and under load there is a snapshot every few seconds. */
-    private static final long REMOVAL_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REMOVAL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Outcome<@Nullable Object> NOT_VISIBLE =
             Outcome.refused(RegistryException.unavailable(WaitingCommands.NOT_VISIBLE));
@@ -222,14 +223,17 @@ final class LogApplier implements CommandLog.Applier {
             return;
         }
         nextRemovalNs = System.nanoTime() + REMOVAL_INTERVAL_NS;
-        Set<String> files = state.configs().contents().oldFiles();
-        if (!files.isEmpty()) {
-            synchronized (this) {
-                if (openBackups.get() == 0) {
-                    state.configs().removeUnusedContents(files);
-                }
+        ContentStore contents = state.configs().contents();
+        OldContents old = contents.old();
+        if (old.isEmpty()) {
+            return;
+        }
+        synchronized (this) {
+            if (openBackups.get() == 0) {
+                state.configs().removeUnusedContents(old);
             }
         }
+        contents.compact();
     }
 
     @Override

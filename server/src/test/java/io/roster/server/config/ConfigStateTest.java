@@ -96,15 +96,15 @@ class ConfigStateTest {
         remove(PRICES);
         nowMs += 31 * DAY_MS;
         publish(LIMITS, "third");
-        assertThat(configs.contents().oldFiles())
+        assertThat(configs.contents().old().isEmpty())
                 .as("a command may need them soon")
-                .isEmpty();
+                .isTrue();
 
         makeFilesOld(1);
-        configs.removeUnusedContents(configs.contents().oldFiles());
+        configs.removeUnusedContents(configs.contents().old());
 
         assertThat(texts(LIMITS)).containsExactly("third");
-        assertThat(configs.contents().oldFiles()).hasSize(1);
+        assertThat(configs.contents().old().packed()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -115,7 +115,7 @@ class ConfigStateTest {
         configs.contents().put("pending".getBytes(UTF_8));
 
         makeFilesOld(days);
-        configs.removeUnusedContents(configs.contents().oldFiles());
+        configs.removeUnusedContents(configs.contents().old());
         publish(LIMITS, "pending");
         configs.contents().close();
 

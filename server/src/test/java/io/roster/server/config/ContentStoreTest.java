@@ -4,10 +4,19 @@ package io.roster.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Strings;
 import io.roster.server.loop.Threads;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +38,96 @@ class ContentStoreTest {
 
             assertThat(filesAfterClosing.get()).containsExactly(name);
             assertThat(other.join()).containsExactly(name);
+        }
+    }
+
+    @Test
+    void smallContentsShareFilesAndOutlastARestart(@TempDir Path directory) throws IOException {
+        List<ContentDigest> digests = store(directory, 3_000);
+
+        assertThat(files(directory)).hasSize(2);
+        ContentStore next = new ContentStore(directory);
+        assertThat(next.hasAll(digests.stream())).isTrue();
+        for (int i = 0; i < digests.size(); i++) {
+            assertThat(next.read(digests.get(i))).isEqualTo(content(i));
+        }
+    }
+
+    @Test
+    void compactionTakesUnusedContentsOffTheDiskAndKeepsTheOthers(@TempDir Path directory) throws IOException {
+        List<ContentDigest> digests = store(directory, 3_000);
+        for (Path pack : files(directory)) {
+            Files.setLastModifiedTime(pack, FileTime.fromMillis(0));
+        }
+        ContentStore store = new ContentStore(directory);
+        OldContents old = store.old();
+        digests.subList(0, 10).forEach(old::keep);
+
+        store.remove(old);
+        store.compact();
+
+        assertThat(files(directory))
+                .singleElement()
+                .satisfies(pack -> assertThat(Files.size(pack)).isLessThan(11_000));
+        ContentStore next = new ContentStore(directory);
+        for (int i = 0; i < 10; i++) {
+            assertThat(next.read(digests.get(i))).isEqualTo(content(i));
+        }
+        assertThat(next.hasAll(Stream.of(digests.get(10)))).isFalse();
+    }
+
+    @Test
+    void aPackWithAnyDamageIsRepairedForGood(@TempDir Path root) throws IOException {
+        List<ContentDigest> digests = store(root.resolve("whole"), 3);
+        byte[] whole = Files.readAllBytes(root.resolve("whole/packs/0.pack"));
+        for (int at = 0; at < whole.length; at += at < 50 ? 1 : 97) {
+            byte[] flipped = whole.clone();
+            flipped[at] ^= 1;
+            for (byte[] damaged : List.of(flipped, Arrays.copyOf(whole, at))) {
+                Path directory = Files.createTempDirectory(root, "damaged");
+                Files.write(Files.createDirectory(directory.resolve("packs")).resolve("0.pack"), damaged);
+                ContentStore repairing = new ContentStore(directory)
+                        .rebuiltFrom(receiver -> IntStream.range(0, 3).forEach(i -> receiver.accept(content(i))));
+                for (int i = 0; i < 3; i++) {
+                    assertThat(repairing.read(digests.get(i))).isEqualTo(content(i));
+                }
+                repairing.compact();
+
+                ContentStore withoutOrigin = new ContentStore(directory);
+                for (int i = 0; i < 3; i++) {
+                    assertThat(withoutOrigin.read(digests.get(i)))
+                            .as("damage at " + at)
+                            .isEqualTo(content(i));
+                }
+            }
+        }
+    }
+
+    @Test
+    void theFilesOfAnEarlierReleaseAreRead(@TempDir Path directory) throws IOException {
+        ContentDigest digest = ContentDigest.of(content(1));
+        String name = digest.sha256Text();
+        Files.write(
+                Files.createDirectory(directory.resolve(name.substring(0, 2))).resolve(name), content(1));
+
+        assertThat(new ContentStore(directory).read(digest)).isEqualTo(content(1));
+    }
+
+    private static List<ContentDigest> store(Path directory, int count) {
+        try (ContentStore store = new ContentStore(directory)) {
+            return IntStream.range(0, count)
+                    .mapToObj(i -> store.put(content(i)))
+                    .toList();
+        }
+    }
+
+    private static byte[] content(int number) {
+        return Strings.padEnd(Integer.toString(number), 1_000, 'x').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile).toList();
         }
     }
 }
