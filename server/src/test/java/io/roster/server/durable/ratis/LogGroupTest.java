@@ -141,9 +141,8 @@ class LogGroupTest {
         Member follower = first.self().equals(first.log().view().leader()) ? second : first;
         eventually(() -> follower.applied().contains("before"));
         AtomicBoolean isLost = new AtomicBoolean();
-        logs.use((from, to, call, deliver) -> call.hasElect() && !isLost.getAndSet(true)
-                ? CompletableFuture.failedFuture(new IOException("the call is lost"))
-                : deliver.apply(call));
+        logs.use((from, to, call, deliver) ->
+                call.hasElect() && !isLost.getAndSet(true) ? new CompletableFuture<>() : deliver.apply(call));
 
         follower.log().transferLead(follower.self()).get(60, TimeUnit.SECONDS);
 
