@@ -100,7 +100,8 @@ final class OutageWorkload implements Workload {
         @Override
         public void close() {
             applications.close();
-            members.forEach(ServerProcess::kill);
+            members.forEach(ServerProcess::end);
+            members.forEach(ServerProcess::close);
         }
     }
 }

@@ -71,10 +71,12 @@ final class SeriesRun implements AutoCloseable {
     /** All rounds. Figures that are known only at the end are part of the last round. */
     Series finish() {
         Round last = rounds.remove(rounds.size() - 1);
-        if (server.pid() != 0) {
+        // A workload may have replaced the process.
+        boolean isRunning = server.pid() != 0 && ProcessHandle.of(server.pid()).isPresent();
+        if (isRunning) {
             last = last.with(Figure.RSS, Usage.of(server.pid()).rssBytes() / MIB);
         }
-        if (server.isLaunched()) {
+        if (isRunning && server.isLaunched()) {
             OptionalDouble collected = tools.collectionSeconds();
             if (collected.isPresent()) {
                 last = last.with(
