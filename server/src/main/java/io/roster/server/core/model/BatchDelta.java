@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -68,24 +65,14 @@ public final class BatchDelta {
                 size == after.length ? after : Arrays.copyOf(after, size), former, growth, healthyGrowth, digestGrowth);
     }
 
-    /** Merges several deltas into one list, sorted by key. The newest state of each key counts. */
-    static VisibleInstance[] merged(Collection<BatchDelta> oldestFirst) {
-        if (oldestFirst.size() == 1) {
-            return oldestFirst.iterator().next().sorted;
+    /** Some earlier changes, followed by those of this batch. */
+    List<VisibleInstance> appendedTo(List<VisibleInstance> earlier) {
+        if (earlier.isEmpty()) {
+            return Arrays.asList(sorted);
         }
-        List<VisibleInstance> each = new ArrayList<>();
-        for (BatchDelta changed : oldestFirst) {
-            Collections.addAll(each, changed.sorted);
-        }
-        VisibleInstance[] all = each.toArray(new VisibleInstance[0]);
-        Arrays.sort(all, VisibleInstance.BY_KEY);
-        int size = 0;
-        for (int i = 0; i < all.length; i++) {
-            if (i + 1 == all.length || !all[i].key().equals(all[i + 1].key())) {
-                all[size++] = all[i];
-            }
-        }
-        return Arrays.copyOf(all, size);
+        VisibleInstance[] all = earlier.toArray(new VisibleInstance[earlier.size() + sorted.length]);
+        System.arraycopy(sorted, 0, all, earlier.size(), sorted.length);
+        return Arrays.asList(all);
     }
 
     /** Sorts by key. Entries with the same key keep their order. */
@@ -144,16 +131,5 @@ public final class BatchDelta {
             keys[i] = sorted[i].key();
         }
         return keys;
-    }
-
-    /** The new state of an instance, or null if the batch did not change it. */
-    @Nullable
-    VisibleInstance find(InstanceKey key) {
-        for (VisibleInstance entry : sorted) {
-            if (entry.key().equals(key)) {
-                return entry;
-            }
-        }
-        return null;
     }
 }

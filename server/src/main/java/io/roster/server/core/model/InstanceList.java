@@ -4,7 +4,9 @@ package io.roster.server.core.model;
 
 import java.util.AbstractList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -13,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The visible instances of a service at one revision, sorted by key. A new list stores only its difference from the
- * list before or, if much has changed since the last list that was read, all instances unsorted. It builds its sorted array
+ * The visible instances of a service at one revision, sorted by key. A new list stores only its difference from a
+ * recent list or, if much has changed since the last list that was read, all instances unsorted. It builds its sorted array
  * when it is first read. A revision without readers therefore costs little. The contents never change; thread: any.
  */
 final class InstanceList extends AbstractList<Instance> implements RandomAccess {
@@ -26,8 +28,11 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
     /** A list stores all instances when more than 1/n of them have changed since the last list that does so. */
     private static final int MAX_CHANGED_DIVISOR = 2;
 
-    /** {@link #find} searches at most this many differences before it builds the array. */
-    private static final int MAX_DIFFERENCES_SEARCHED = 8;
+    /**
+     * Small batches share one difference of up to this length. A chain with a link for each batch would stay in memory
+     * until the list is read, and the garbage collector would copy it link by link.
+     */
+    private static final int MAX_JOINED = 16;
 
     private final int size;
 
@@ -42,9 +47,10 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
     /**
      * The difference from an older list.
      *
+     * @param changed the oldest change first; an instance may occur several times
      * @param changes how many changes there are between this list and the last one that has all instances
      */
-    private record Difference(InstanceList older, BatchDelta changed, int changes) {}
+    private record Difference(InstanceList older, List<VisibleInstance> changed, int changes) {}
 
     private InstanceList(Instance[] array) {
         this.size = array.length;
@@ -77,9 +83,14 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
         Difference mine = difference;
         int changes = changed.size() + (mine == null ? 0 : mine.changes());
         int newSize = size + changed.growth();
-        return changes > size / MAX_CHANGED_DIVISOR
-                ? new InstanceList(newSize, all.get(), null)
-                : new InstanceList(newSize, null, new Difference(this, changed, changes));
+        if (changes > size / MAX_CHANGED_DIVISOR) {
+            return new InstanceList(newSize, all.get(), null);
+        }
+        if (mine == null || mine.changed().size() + changed.size() > MAX_JOINED) {
+            return new InstanceList(newSize, null, new Difference(this, changed.appendedTo(List.of()), changes));
+        }
+        return new InstanceList(
+                newSize, null, new Difference(mine.older(), changed.appendedTo(mine.changed()), changes));
     }
 
     @Override
@@ -96,14 +107,12 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
     @Nullable
     Instance find(InstanceKey key) {
         InstanceList list = this;
-        for (int i = 0; i < MAX_DIFFERENCES_SEARCHED; i++) {
-            Difference last = list.difference;
-            if (last == null) {
-                break;
-            }
-            VisibleInstance changed = last.changed().find(key);
-            if (changed != null) {
-                return changed.instance();
+        Difference last = difference;
+        if (last != null && last.changed().size() <= MAX_JOINED) {
+            for (int i = last.changed().size() - 1; i >= 0; i--) {
+                if (last.changed().get(i).key().equals(key)) {
+                    return last.changed().get(i).instance();
+                }
             }
             list = last.older();
         }
@@ -119,7 +128,7 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
 
     /** Goes back to the last list with all instances and applies the changes since then. Two threads may do this at once. */
     private Instance[] build() {
-        Deque<BatchDelta> since = new ArrayDeque<>();
+        Deque<List<VisibleInstance>> since = new ArrayDeque<>();
         InstanceList list = this;
         Instance[] sorted = list.sortedArray();
         while (sorted == null) {
@@ -133,7 +142,7 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
         if (since.isEmpty()) {
             return sorted;
         }
-        Instance[] built = apply(BatchDelta.merged(since), sorted, size);
+        Instance[] built = apply(merged(since), sorted, size);
         // The order matters: a concurrent reader must find one of the two.
         array = built;
         difference = null;
@@ -148,6 +157,21 @@ final class InstanceList extends AbstractList<Instance> implements RandomAccess 
             unsorted = null;
         }
         return array;
+    }
+
+    /** Sorts changes by key. The newest state of each key counts. */
+    private static VisibleInstance[] merged(Collection<List<VisibleInstance>> oldestFirst) {
+        List<VisibleInstance> each = new ArrayList<>();
+        oldestFirst.forEach(each::addAll);
+        VisibleInstance[] all = each.toArray(new VisibleInstance[0]);
+        Arrays.sort(all, VisibleInstance.BY_KEY);
+        int size = 0;
+        for (int i = 0; i < all.length; i++) {
+            if (i + 1 == all.length || !all[i].key().equals(all[i + 1].key())) {
+                all[size++] = all[i];
+            }
+        }
+        return Arrays.copyOf(all, size);
     }
 
     private static Instance[] apply(VisibleInstance[] changed, Instance[] sorted, int size) {
