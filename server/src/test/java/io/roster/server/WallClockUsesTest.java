@@ -58,7 +58,7 @@ class WallClockUsesTest {
             // MovedMemberTest
             "ClusterGroup",
             // WrongClockTest, ConfigStateTest
-            "ConfigSync ContentStore DurableFiles",
+            "ConfigSync ContentFiles ContentPacks DurableFiles",
             // RevocationClockTest
             "LoginRevoker",
             // SlowStartTest
