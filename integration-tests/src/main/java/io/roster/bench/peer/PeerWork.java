@@ -56,8 +56,7 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 nodes == 1 ? "durable" : "cluster",
                 nodes,
                 workload,
-                Plan.of(clients, 1, 1, 1, nodes == 1 ? 4 : 1, nodes == 1 ? 5 : 3, 1)
-                        .oneAtATime(),
+                Plan.of(clients, 1, 1, 1, nodes == 1 ? 5 : 12, 3, 1).oneAtATime(),
                 List.of(new PeerFigure(what + ", " + clients + " at a time, 1/s", Figure.RATE, 1)));
     }
 
@@ -66,7 +65,7 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 "cluster",
                 3,
                 "durable-failover",
-                Plan.of(1, 1, 1, 1, 0, 1, 1),
+                Plan.of(1, 1, 1, 1, 0, 3, 1),
                 List.of(new PeerFigure("no writes after a kill of the leader, ms", Figure.TIME, 1)));
     }
 
