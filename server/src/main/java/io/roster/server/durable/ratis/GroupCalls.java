@@ -36,6 +36,7 @@ final class GroupCalls implements LogPeers.Handler {
     private final OtherCopies copies;
     private final Writes writes;
     private final CrashElection election;
+    private final LeaderTransfers transfers;
     private final Executor threads;
 
     /** Taken while a call of a leader is being written. */
@@ -55,6 +56,7 @@ final class GroupCalls implements LogPeers.Handler {
             OtherCopies copies,
             Writes writes,
             CrashElection election,
+            LeaderTransfers transfers,
             Executor threads) {
         this.server = server;
         this.group = group;
@@ -66,6 +68,7 @@ final class GroupCalls implements LogPeers.Handler {
         this.copies = copies;
         this.writes = writes;
         this.election = election;
+        this.transfers = transfers;
         this.threads = threads;
     }
 
@@ -116,7 +119,8 @@ final class GroupCalls implements LogPeers.Handler {
                         .thenApply(result ->
                                 LogAnswer.newBuilder().setWrite(result).build());
             case LEAD ->
-                group.transferLead(call.getLead(), RatisLog.TRANSFER_TIMEOUT_MS)
+                transfers
+                        .handOverTo(call.getLead())
                         .thenApply(problem ->
                                 LogAnswer.newBuilder().setLead(problem).build());
             case VOTE ->

@@ -294,7 +294,8 @@ final class LogGroup {
                 .findAny()
                 .orElse(null);
         if (next == null) {
-            return CompletableFuture.completedFuture(member + " cannot lead the durable log (expected: one of "
+            return CompletableFuture.completedFuture((member.isEmpty() ? "a member without a name" : member)
+                    + " cannot lead the durable log (expected: one of "
                     + addresses(present().voters()) + ")");
         }
         if (next.getId().equals(self)) {

@@ -3,8 +3,6 @@
 package io.roster.server.durable.ratis;
 
 import com.google.common.io.Closeables;
-import io.roster.proto.cluster.v1.LogAnswer;
-import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.durable.CommandLog;
 import io.roster.server.durable.DurableFiles;
@@ -243,6 +241,7 @@ public final class RatisLog implements CommandLog {
                     copies,
                     writes,
                     election,
+                    new LeaderTransfers(peers, group),
                     callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup(canStartAlone);
@@ -386,17 +385,7 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public CompletableFuture<Void> transferLead(String next) {
-        String leader = group.leader();
-        if (leader == null) {
-            return CompletableFuture.failedFuture(new IOException("no server leads the durable log now"));
-        }
-        CompletableFuture<String> result = leader.equals(peers.self())
-                ? group.transferLead(next, TRANSFER_TIMEOUT_MS)
-                : peers.call(leader, LogCall.newBuilder().setLead(next).build(), 2 * TRANSFER_TIMEOUT_MS)
-                        .thenApply(LogAnswer::getLead);
-        return result.thenCompose(problem -> problem.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(new IOException(problem)));
+        return new LeaderTransfers(peers, group).request(next);
     }
 
     @Override
