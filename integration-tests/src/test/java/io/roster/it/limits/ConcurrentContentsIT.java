@@ -53,8 +53,6 @@ class ConcurrentContentsIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     void theDefaultPodsOfTheChartKeepAFifthOfTheirMemoryFree(@TempDir Path home) throws Exception {
-        Files.copy(Path.of("../server/src/main/scripts/roster"), home.resolve("roster"));
-        Files.createSymbolicLink(home.resolve("roster-server.jar"), ServerProgram.JAR);
         Path users = SmallServer.users(home);
         List<Integer> ports = Stream.generate(RosterProcess::freePorts).limit(3).toList();
         List<Integer> clusterPorts =
@@ -66,7 +64,6 @@ class ConcurrentContentsIT {
         try {
             for (int i = 0; i < 3; i++) {
                 pods.add(pod(
-                        home,
                         "--port=" + ports.get(i),
                         "--cluster-port=" + clusterPorts.get(i),
                         "--cluster-members=" + members,
@@ -98,14 +95,15 @@ class ConcurrentContentsIT {
         }
     }
 
-    /** A server with the launcher and the memory of the chart. */
-    private static ExternalProgram pod(Path home, String... options) throws IOException {
+    /** A server with the launcher, the CDS archive and the memory of the chart. The archive saves about 40 MiB. */
+    private static ExternalProgram pod(String... options) throws IOException {
+        assertThat(ServerProgram.JAR.resolveSibling("roster-server.jsa")).exists();
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 "JAVA_OPTS=-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
                 "sh",
-                home.resolve("roster").toString(),
+                ServerProgram.JAR.resolveSibling("roster").toString(),
                 "server",
                 "--bind=127.0.0.1",
                 "--startup-grace=0",

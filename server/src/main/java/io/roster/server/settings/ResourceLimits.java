@@ -40,8 +40,8 @@ public record ResourceLimits(
     private static final long OWN_BYTES = 64L << 20;
 
     /**
-     * Responses wait in direct memory. A container with 60 % for the heap needs about 13 % for the JVM, so it has a fifth
-     * left with this part. Requests use no more direct memory, because each byte of a long one counts three times.
+     * Responses wait in direct memory. A container with 60 % for the heap needs about 14 % for the JVM, so it has
+     * about a fifth left with this part. Requests use no more direct memory, because each byte of a long one counts three times.
      */
     private static final int PART_OF_RESPONSES = 12;
 
