@@ -58,7 +58,7 @@ final class NacosApplications implements AutoCloseable {
 
     /**
      * Connects all clients. Returns when each has its registration confirmed, has all instances of its services, and
-     * was told that its configurations are unchanged.
+     * has a response that reports no changed configuration.
      */
     void connect() {
         int count = services * instancesPerService;

@@ -48,12 +48,12 @@ public final class ContentDigest {
         return new ContentDigest(length, ByteBuffer.wrap(sha256), ByteBuffer.wrap(md5));
     }
 
-    /** A digest without MD5, which is only good for finding a content. */
+    /** A key for looking up stored content. It lacks the MD5 digest, so it must not reach clients. */
     static ContentDigest ofSha256(int length, byte[] sha256) {
         return of(length, Arrays.copyOf(sha256, 32), new byte[16]);
     }
 
-    /** Whether this is the digest of a content. */
+    /** Whether the bytes have this SHA-256 digest. */
     boolean matches(byte[] content) {
         return Arrays.equals(Hashing.sha256().hashBytes(content).asBytes(), sha256());
     }

@@ -34,7 +34,7 @@ final class ContentFiles {
 
     private static final Logger log = LoggerFactory.getLogger(ContentFiles.class);
 
-    /** A content may be written some time before the command that needs it takes effect. */
+    /** A file may be written some time before the command that needs it takes effect. */
     private static final long UNUSED_FILE_MS = TimeUnit.HOURS.toMillis(1);
 
     /** Shorter, because each packed content takes memory. It is enough for a read of a version that has just expired. */
@@ -53,7 +53,7 @@ final class ContentFiles {
         return directory;
     }
 
-    /** The file that has a content, or should have it. */
+    /** The pack or file in which the content is expected, for error messages. */
     Path fileOf(ContentDigest digest) {
         return Objects.requireNonNullElse(packs.fileOf(digest), ownFile(digest.sha256Text()));
     }
@@ -86,7 +86,7 @@ final class ContentFiles {
         });
     }
 
-    /** Whether a content is stored without damage. */
+    /** Whether exactly these bytes are stored under the digest. */
     boolean has(ContentDigest digest, byte[] content) {
         if (Arrays.equals(packs.read(digest), content)) {
             return true;
@@ -117,7 +117,7 @@ final class ContentFiles {
         }
     }
 
-    /** Tells which contents are stored now, without verifying them. */
+    /** Returns a test for whether a digest is stored. It does not verify the bytes. */
     Predicate<ContentDigest> listing() {
         Set<String> present = new HashSet<>();
         String[] parts = directory.toFile().list();

@@ -70,7 +70,7 @@ final class ContentPacks {
         this.directory = directory;
     }
 
-    /** Whether a content belongs in a pack, if so many others are appended before it. */
+    /** Whether the content is small enough, and the index has room for it after {@code others} more entries. */
     boolean accepts(ContentDigest digest, int others) {
         return digest.length() <= MAX_CONTENT_BYTES && index().size() + others < MAX_CONTENTS;
     }
@@ -79,7 +79,7 @@ final class ContentPacks {
         return index().containsKey(digest);
     }
 
-    /** The pack of a content; null if there is none. */
+    /** The pack that holds the content, or null. */
     @Nullable
     Path fileOf(ContentDigest digest) {
         Location location = index().get(digest);

@@ -81,7 +81,7 @@ final class CrashElection {
                         threads);
     }
 
-    /** Tells the other voters of the crash, if there is one. */
+    /** Adds the present crash, if any, to the status that the other voters request. */
     LogStatus.Builder addTo(LogStatus.Builder status) {
         Crash present = present();
         return present == null || present.term() != status.getTerm()
@@ -89,7 +89,7 @@ final class CrashElection {
                 : status.setLastOfCrashedLeader(present.lastIndex());
     }
 
-    /** Null if the leader has been replaced, or has been heard again. */
+    /** The last crash, or null if a new term has begun or the leader has sent a call since then. */
     private @Nullable Crash present() {
         Crash last = crash;
         boolean holds = last != null
