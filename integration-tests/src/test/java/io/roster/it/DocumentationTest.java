@@ -54,6 +54,28 @@ class DocumentationTest {
             "roster-server",
             "roster-token");
 
+    private static final List<String> LANGUAGES = List.of(
+            "sh",
+            "shell",
+            "console",
+            "text",
+            "java",
+            "java fragment",
+            "json",
+            "json fragment",
+            "yaml",
+            "xml",
+            "properties",
+            "ini",
+            "go",
+            "python",
+            "groovy",
+            "dockerfile",
+            "nginx",
+            "haproxy",
+            "promql",
+            "mermaid");
+
     private static final Pattern PACKAGE_VERSION = Pattern.compile("\\broster(?:-chart)?[-_:](\\d+\\.\\d+\\.\\d+)");
 
     private static final Pattern PROTO_NAME = Pattern.compile("\\b(?:rpc|message|enum) (\\w+)");
@@ -92,6 +114,13 @@ class DocumentationTest {
                 assertThat(Document.read(target).anchors()).contains(parts[1]);
             }
         });
+    }
+
+    /** A misspelled language would lose the highlighting, and the test that runs such blocks. */
+    @ParameterizedTest
+    @MethodSource("documents")
+    void codeBlocksNameTheirLanguage(Document document) {
+        assertThat(document.blocks().stream().map(Document.Block::language)).isSubsetOf(LANGUAGES);
     }
 
     @Test
