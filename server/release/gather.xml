@@ -36,12 +36,11 @@ Puts the files of all packages together: target/root is what the archive, the De
   <target name="manual">
     <copy todir="target/root">
       <fileset dir=".." includes="docs/**, ARCHITECTURE.md, CHANGELOG.md"/>
-      <fileset dir="../.." includes="README.md"/>
+      <fileset dir="archive" includes="README.md"/>
     </copy>
-    <replace file="target/root/README.md" token="](server/" value="](" encoding="UTF-8"/>
-    <replace dir="target/root/docs" includes="*.md" token="](../../README.md" value="](../README.md" encoding="UTF-8"/>
+    <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>
     <!-- Links to files that only the repository has become text. -->
-    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto|release|src)/[^)#]*)[^)]*\)"
+    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto|release|src)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
                    replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
       <fileset dir="target/root" includes="*.md, docs/*.md"/>
     </replaceregexp>

@@ -123,6 +123,24 @@ class ArchiveIT {
         }
     }
 
+    @Test
+    void theCommandsOfItsReadmeWorkInTheArchive() throws Exception {
+        Path home = folder.resolve(HOME);
+        List<String> commands = Document.read(home.resolve("README.md")).blocks().stream()
+                .flatMap(block -> block.text().lines())
+                .toList();
+        assertThat(commands).hasSizeGreaterThan(1).first().isEqualTo("bin/roster server");
+
+        int port = RosterProcess.freePorts();
+        try (ExternalProgram server = Packages.serve(home, "exec " + commands.get(0) + " --port " + port)) {
+            for (String command : commands.subList(1, commands.size())) {
+                Packages.run(home, "export ROSTER_SERVER=127.0.0.1:" + port + "; " + command)
+                        .succeeded();
+            }
+            assertThat(server.output()).noneMatch(line -> line.contains("ERROR"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh", "fish"})
     void aShellLoadsItsCompletionFile(String shell) throws Exception {
