@@ -193,7 +193,7 @@ class DocumentationTest {
                 .toList();
         Set<String> known = codeNames();
         assertThat(answers)
-                .hasSize(8)
+                .hasSize(10)
                 .allSatisfy(answer -> assertThat(matches(CLASS_NAME, answer))
                         .hasSizeBetween(1, 7)
                         .isSubsetOf(known));
