@@ -11,7 +11,7 @@ import io.roster.server.config.ConfigKey;
  */
 public record SecretScope(String namespace, String name, boolean isPrefix) {
 
-    boolean contains(ConfigKey key) {
+    public boolean contains(ConfigKey key) {
         String stored = key.group() + '/' + key.dataId();
         return namespace.equals(key.namespace()) && (isPrefix ? stored.startsWith(name) : stored.equals(name));
     }

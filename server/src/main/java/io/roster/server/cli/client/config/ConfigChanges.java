@@ -6,7 +6,6 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.DeleteConfigResponse;
 import io.roster.proto.v1.PublishConfigRequest;
-import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code config ...} that publish and remove. */
 public final class ConfigChanges {
 
-    private static final String WHY = "A change message for the history.";
+    static final String WHY = "A change message for the history.";
     static final String FORCE = "Publish even if the syntax is invalid or the configuration is encrypted.";
 
     private ConfigChanges() {}
@@ -157,34 +156,6 @@ public final class ConfigChanges {
                 variables.put("EDIT_COMMAND", editor + " \"" + file + '"');
                 return shell.command("cmd", "/c", "%EDIT_COMMAND%").start();
             }
-        }
-    }
-
-    @Command(description = "Rolls a configuration back by republishing an earlier version.")
-    public static final class Rollback extends SingleConfigCommand {
-        @Parameters(index = "1", paramLabel = "REVISION", description = "A revision from roster config history.")
-        private long revision;
-
-        @Option(
-                names = {"-m", "--message"},
-                paramLabel = "TEXT",
-                description = WHY)
-        private String message = "";
-
-        @Mixin
-        private final WaitOptions waiting = new WaitOptions();
-
-        @Override
-        protected void run(Connection server, PrintWriter out) throws IOException {
-            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
-            PublishConfigResponse published = server.configs()
-                    .rollback(RollbackConfigRequest.newBuilder()
-                            .setKey(key())
-                            .setToRevision(revision)
-                            .setMessage(message)
-                            .build());
-            print(published, out);
-            wait.await(List.of(key()), published.getRevision(), out);
         }
     }
 
