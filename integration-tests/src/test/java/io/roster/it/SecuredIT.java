@@ -84,7 +84,7 @@ class SecuredIT {
                     .satisfies(refusal -> assertThat(refusal.code()).isEqualTo(RosterException.Code.PERMISSION_DENIED));
             assertThatExceptionOfType(RosterException.class)
                     .isThrownBy(() -> client.getAllInstances("orders"))
-                    .withMessageContaining("developer may not READ");
+                    .withMessageContaining("developer does not have the read permission");
             server.awaitLine(line -> line.contains("audit")
                     && line.contains("REFUSED caller=developer from=127.0.0.1:")
                     && line.contains("action=RegisterInstances"));

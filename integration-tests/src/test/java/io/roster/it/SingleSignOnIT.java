@@ -91,7 +91,7 @@ class SingleSignOnIT {
 
         assertThat(page.user()).as(page.error()).isEqualTo("company#admin");
         assertThat(call(0, "Operator/ListPrincipals", "{}", page.token()).body())
-                .contains("company#admin may not OPERATE");
+                .contains("company#admin does not have the operate permission");
         HttpRequest.Builder change = HttpRequest.newBuilder(
                         URI.create(server(0) + "/nacos/v1/auth/users?username=admin&newPassword=other"))
                 .PUT(HttpRequest.BodyPublishers.noBody());

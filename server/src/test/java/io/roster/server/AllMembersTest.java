@@ -209,7 +209,7 @@ class AllMembersTest extends Sites {
         return IntStream.of(members)
                 .mapToObj(this::name)
                 .sorted()
-                .collect(Collectors.joining(", ", "no answer from ", ""));
+                .collect(Collectors.joining(", ", "no response from ", ""));
     }
 
     private static ServerSummary status(Site site, boolean isOfAll) {

@@ -15,6 +15,7 @@ import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.fixture.Ports;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
@@ -102,6 +103,23 @@ class AuditTest extends Sites {
                 all().setText("x".repeat(513)))) {
             assertThatThrownBy(() -> search(site, invalid)).hasMessageStartingWith("INVALID_ARGUMENT");
         }
+    }
+
+    @Test
+    void requestsWithoutAUserAreShownAndFoundAsAnonymous() throws IOException {
+        Site site = site("data");
+        site.publish("orders", "a");
+        AuditLog audit = site.parts().access.audit();
+        audit.refused("nobody", "", "Login", "unknown", "wrong password");
+        audit.refused("alice", "", "Login", "known", "wrong password");
+
+        assertThat(site.roster("audit", "--caller=anonymous"))
+                .hasLineCount(3)
+                .containsSubsequence("anonymous", "Login", "anonymous", "Config.Publish")
+                .doesNotContain("anybody", "nobody", "alice");
+        assertThat(site.roster("audit", "--caller=anonymous", "--json"))
+                .contains("\"anybody\"", "\"nobody\"")
+                .doesNotContain("anonymous");
     }
 
     @Test
@@ -202,6 +220,6 @@ class AuditTest extends Sites {
                         .mapToObj(i -> "127.0.0.1:" + ports.get(i % 3) + " public/DEFAULT_GROUP/app-" + i)
                         .toList());
         members.get(2).close();
-        assertFails(members.get(0), "audit", "app-1", "no answer from 127.0.0.1:" + ports.get(2));
+        assertFails(members.get(0), "audit", "app-1", "no response from 127.0.0.1:" + ports.get(2));
     }
 }

@@ -216,7 +216,7 @@ class DiagnosisTest extends Sites {
 
         cluster.get(1).close();
         assertThat(why("shop", 11, 0).getUnknown()).isEqualTo(Unknown.UNKNOWN_SERVER);
-        assertThat(roster(1, "why shop 127.0.0.11:80")).contains("no answer from");
+        assertThat(roster(1, "why shop 127.0.0.11:80")).contains("no response from");
     }
 
     @Test

@@ -85,7 +85,7 @@ class DrainTest {
         run(0, "override kept 127.0.0.9:3 --enabled false");
         run(0, "drain kept 127.0.0.9:4");
         assertThat(run(0, "override kept 127.0.0.9:5 --enabled true")).contains("stays drained: zone k");
-        assertThat(run(1, "override kept 127.0.0.9:6 --remove")).contains("expected: undrain");
+        assertThat(run(1, "override kept 127.0.0.9:6 --remove")).contains("use roster undrain");
         assertThat(site.ports("kept")).containsExactly(1);
         assertThat(run(0, "undrain")).containsPattern("--zone k +5");
 

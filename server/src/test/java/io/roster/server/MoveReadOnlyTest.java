@@ -105,7 +105,8 @@ class MoveReadOnlyTest extends Sites {
         second.roster("migrate", "start", "--read-only");
         names.forEach(name -> first.awaitContent(name, "theirs"));
         names.forEach(name -> first.publish(name, "ours"));
-        assertThatThrownBy(() -> first.roster("migrate", "enable-writes")).hasMessageContaining("may not WRITE");
+        assertThatThrownBy(() -> first.roster("migrate", "enable-writes"))
+                .hasMessageContaining("does not have the write permission");
         assertThat(members).allMatch(each -> each.status().getReadOnly());
 
         first.move()

@@ -339,7 +339,7 @@ class MoveTest extends Sites {
         assertThat(texts(here.check(request.setUser("reader").setPassword("secret"))
                                 .getFindingsList())
                         .get(0))
-                .contains("KIND_PROBLEM namespace public", "may not WRITE");
+                .contains("KIND_PROBLEM namespace public", "does not have the write permission");
         assertThatThrownBy(() -> here.move().startMove(StartMoveRequest.getDefaultInstance()))
                 .hasMessageContaining("FAILED_PRECONDITION: namespace public");
 

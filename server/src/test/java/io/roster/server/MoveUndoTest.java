@@ -216,7 +216,8 @@ class MoveUndoTest extends Sites {
         assertThat(names).filteredOn(name -> !there.content(name).isEmpty()).containsExactly("config-0");
 
         members.get(1).close();
-        assertThatThrownBy(() -> first.roster("migrate", "writes")).hasMessageContaining("incomplete: no answer from");
+        assertThatThrownBy(() -> first.roster("migrate", "writes"))
+                .hasMessageContaining("incomplete: no response from");
     }
 
     @Test

@@ -38,7 +38,7 @@ class NamespaceUseTest extends Sites {
                 .contains(
                         "shop on 127.0.0.21, service orders",
                         "127.0.0.22, configuration db, server 127.0.0.1:" + ports.get(1),
-                        "no answer from 127.0.0.1:" + ports.get(2),
+                        "no response from 127.0.0.1:" + ports.get(2),
                         "Deleted.")
                 .doesNotContain("127.0.0.23");
 

@@ -81,7 +81,7 @@ class PartialMessageTest {
             }
             assertThat(ends.poll(1, TimeUnit.MINUTES))
                     .as("the fourth partial message")
-                    .isEqualTo("8 max-partial-message-bytes: " + BUDGET + " reached; try again later");
+                    .isEqualTo("8 max-partial-message-bytes: limit of " + BUDGET + " reached; try again later");
             register("small");
             partial.close().sync();
             while (!isRead("x".repeat(900).repeat(40))) {

@@ -64,7 +64,8 @@ class PrincipalQuotaTest {
         }
         StatusRuntimeException refusal =
                 catchThrowableOfType(StatusRuntimeException.class, () -> watch(server.reader, "one-more"));
-        assertThat(refusal).hasMessageContaining("subscribed services that do not exist, of reader: 25 reached");
+        assertThat(refusal)
+                .hasMessageContaining("subscribed services that do not exist, of reader: limit of 25 reached");
         watch(server.operator, "another");
     }
 
@@ -75,7 +76,7 @@ class PrincipalQuotaTest {
         }
         StatusRuntimeException refusal =
                 catchThrowableOfType(StatusRuntimeException.class, () -> register(server.writer, 5));
-        assertThat(refusal).hasMessageContaining("instances of writer: 5 reached");
+        assertThat(refusal).hasMessageContaining("instances of writer: limit of 5 reached");
         register(server.operator, 6);
         assertThat(OperatorGrpc.newBlockingStub(server.as(server.operator))
                         .getServer(GetServerRequest.getDefaultInstance())
@@ -104,7 +105,7 @@ class PrincipalQuotaTest {
             assertThat(answered).isGreaterThan(10);
             assertThat(answer.statusCode()).isEqualTo(503);
             assertThat(answer.headers().firstValue("Retry-After")).hasValue("1");
-            assertThat(answer.body()).contains("requests per second of reader: 10 reached");
+            assertThat(answer.body()).contains("requests per second of reader: limit of 10 reached");
         }
     }
 
@@ -123,7 +124,7 @@ class PrincipalQuotaTest {
             do {
                 answer = http.send(request, HttpResponse.BodyHandlers.ofString());
             } while (answer.statusCode() == 200 && ++answered < 5_000);
-            assertThat(answer.body()).contains("requests per second of reader: 10 reached");
+            assertThat(answer.body()).contains("requests per second of reader: limit of 10 reached");
         }
     }
 }

@@ -207,7 +207,7 @@ class SecretRotationTest extends SecretSites {
                 .containsExactlyInAnyOrder(1, 1, 2);
 
         other.close();
-        assertThatThrownBy(() -> sealed(PASSWORD)).hasMessageContaining("no answer from");
+        assertThatThrownBy(() -> sealed(PASSWORD)).hasMessageContaining("no response from");
         Site.eventually(() -> site.publish(NAME, stored));
     }
 

@@ -95,7 +95,7 @@ class StreamAccessTest {
                 .token(server.writer, "writer", "write *"));
         for (ReceivedStream<ServerMessage> forbidden : List.of(stream, watch)) {
             assertThat(forbidden.end().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(forbidden.end().getDescription()).contains("reader may not READ", "orders");
+            assertThat(forbidden.end().getDescription()).contains("reader does not have the read permission", "orders");
         }
         register("orders");
         assertThat(allowed.next().getDiff().getUpsertedList()).hasSize(1);

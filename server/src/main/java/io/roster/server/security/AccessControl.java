@@ -30,7 +30,9 @@ import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -239,7 +241,8 @@ public final class AccessControl implements AutoCloseable {
      */
     public void authorize(Caller caller, Role role, ServiceName service, String action) {
         if (!authenticator.current(caller).may(role, service)) {
-            throw refused(caller, role, action, service.toString());
+            Sentence missing = missing(caller, role, CommonText.SERVICE.of(service), service.namespace());
+            throw denied(caller, role, action, service.toString(), missing);
         }
     }
 
@@ -251,7 +254,9 @@ public final class AccessControl implements AutoCloseable {
      */
     public void authorizeConfig(Caller caller, Role role, String namespace, String name, String action) {
         if (!mayConfig(caller, role, namespace, name)) {
-            throw refused(caller, role, action, "configuration " + namespace + '/' + name);
+            String key = namespace + '/' + name;
+            Sentence missing = missing(caller, role, CommonText.CONFIGURATION.of(key), namespace);
+            throw denied(caller, role, action, "configuration " + key, missing);
         }
     }
 
@@ -259,7 +264,8 @@ public final class AccessControl implements AutoCloseable {
     public void authorizeSomeConfig(Caller caller, Role role, String namespace, String action) {
         if (authenticator.current(caller).grants().stream()
                 .noneMatch(grant -> grant.coversSomeConfig(role, namespace))) {
-            throw refused(caller, role, action, "the configurations of " + namespace);
+            Sentence missing = missing(caller, role, ErrorText.CONFIGURATIONS_OF.of(namespace), namespace);
+            throw denied(caller, role, action, "the configurations of " + namespace, missing);
         }
     }
 
@@ -275,7 +281,8 @@ public final class AccessControl implements AutoCloseable {
      */
     public void authorizeAll(Caller caller, Role role, String action) {
         if (!authenticator.current(caller).mayEverywhere(role)) {
-            throw refused(caller, role, action, "the server");
+            Sentence missing = missing(caller, role, ErrorText.WHOLE_SERVER.of(), Grant.EVERY);
+            throw denied(caller, role, action, "the server", missing);
         }
     }
 
@@ -286,7 +293,9 @@ public final class AccessControl implements AutoCloseable {
      */
     public void authorizeAny(Caller caller, Role role, String action) {
         if (!authenticator.current(caller).maySomewhere(role)) {
-            throw refused(caller, role, action, "any service");
+            Sentence missing = ErrorText.PERMISSION_MISSING_EVERYWHERE.of(
+                    caller.principal().name(), role.word());
+            throw denied(caller, role, action, "any service", missing);
         }
     }
 
@@ -306,14 +315,21 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
-    private RegistryException refused(Caller caller, Role role, String action, String on) {
+    private static Sentence missing(Caller caller, Role role, Sentence target, String namespace) {
+        return ErrorText.PERMISSION_MISSING.of(caller.principal().name(), role.word(), target, namespace);
+    }
+
+    /** Records a short reason in the audit log. Only the client gets the advice. */
+    private RegistryException denied(Caller caller, Role role, String action, String on, Sentence missing) {
         boolean isKnown = !authenticator.current(caller).equals(Principal.ANONYMOUS);
         String reason = isKnown
                 ? caller.principal().name() + " may not " + role + " on " + on
+                // Fixed text: audit records store it, and their readers search for it.
                 : "the caller is not authenticated (expected: a token, a login or a certificate)";
         audit.refused(caller, action, on, reason);
-        return RegistryException.of(
-                isKnown ? RegistryException.Code.PERMISSION_DENIED : RegistryException.Code.UNAUTHENTICATED, reason);
+        return isKnown
+                ? RegistryException.of(RegistryException.Code.PERMISSION_DENIED, missing)
+                : RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.NOT_AUTHENTICATED.of());
     }
 
     /**

@@ -9,7 +9,7 @@ public enum CommonText implements Template {
     DETAIL("{0}: {1}"),
     REMARK("{0} ({1})"),
     EXPECTED("{0} (expected: {1})"),
-    NO_ANSWER("no answer from {0}"),
+    NO_ANSWER("no response from {0}"),
     SERVICE("service {0}"),
     CONFIGURATION("configuration {0}"),
     NAMESPACE("namespace {0}"),

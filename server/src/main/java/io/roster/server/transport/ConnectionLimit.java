@@ -77,7 +77,7 @@ public final class ConnectionLimit {
     }
 
     private void reject(InetAddress from, String reached, int limit) {
-        rejections.add(from.getHostAddress(), reached + ": " + limit + " reached");
+        rejections.add(from.getHostAddress(), reached + ": limit of " + limit + " reached");
     }
 
     /** Removes a closed connection from the count. */

@@ -202,7 +202,7 @@ public final class PartialMessageBudget {
                 if (bytes > SHORT_BYTES) {
                     responses.closeSlowConsumersIfFull();
                 }
-                throw RegistryException.exhausted(SETTING + ": " + maxBytes + " reached; try again later")
+                throw RegistryException.exhausted(SETTING + ": limit of " + maxBytes + " reached; try again later")
                         .retryAfter(RETRY_AFTER_MS);
             }
         }

@@ -41,7 +41,7 @@ class ConfigMemoryTest {
                     }
                 })
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("bytes of configurations of auditor: 524288 reached (shorten them)")
+                .hasMessage("bytes of configurations of auditor: limit of 524288 reached (shorten them)")
                 .extracting(refusal -> ((RegistryException) refusal).retryAfterMs())
                 .isEqualTo(0L);
 

@@ -191,7 +191,8 @@ class ConfigStateTest {
 
         assertThat(configs.count("public", "shop")).isEqualTo(1);
         assertThatThrownBy(() -> publish(LIMITS, "second"))
-                .hasMessage("group: public/shop has 1 configurations (expected: at most 1, its quota)");
+                .hasMessage(
+                        "group: public/shop would exceed its quota of configurations (it has 1, and the quota is 1); delete some, or raise the quota");
         assertThat(configs.count("public", "")).isEqualTo(1);
     }
 

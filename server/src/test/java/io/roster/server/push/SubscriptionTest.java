@@ -55,7 +55,7 @@ class SubscriptionTest {
         node.settle();
         node.transcript().hasLines("""
             last > subscribe orders
-            last < RESOURCE_EXHAUSTED views of public/DEFAULT_GROUP/orders from 127.0.0.1: 64 reached (subscribe to all clusters)
+            last < RESOURCE_EXHAUSTED views of public/DEFAULT_GROUP/orders from 127.0.0.1: limit of 64 reached (subscribe to all clusters)
             """);
     }
 

@@ -24,6 +24,7 @@ import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.audit.AuditSearch;
 import io.roster.server.security.audit.AuditStore;
+import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.Sentence;
@@ -117,12 +118,18 @@ public final class AuditCalls {
     private ListAuditEventsResponse search(ListAuditEventsRequest request) {
         int size = PageSize.of(request.getPageSize());
         String caller = NativeDecoder.label("caller", request.getCaller(), MAX_FILTER_LENGTH);
+        // The words are searched in the stored lines, which have other names for anonymous requests.
+        boolean isAnonymous = caller.equals(Principal.ANONYMOUS_LABEL);
         String text = NativeDecoder.label("text", request.getText(), MAX_FILTER_LENGTH);
         AuditSearch search = new AuditSearch(
                 request.getSinceMs(),
                 before(request),
-                Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(caller + ' ' + text),
-                event -> caller.isEmpty() || event.caller().equals(caller),
+                Splitter.on(CharMatcher.whitespace())
+                        .omitEmptyStrings()
+                        .splitToList(isAnonymous ? text : caller + ' ' + text),
+                event -> caller.isEmpty()
+                        || event.caller().equals(caller)
+                        || Principal.displayName(event.caller()).equals(caller),
                 size + 1);
         store.search(kinds(request), search);
         return page(messages(search).toList(), size, false)

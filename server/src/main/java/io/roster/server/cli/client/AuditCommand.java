@@ -10,6 +10,7 @@ import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
 import io.roster.server.cli.client.common.TimeArgument;
+import io.roster.server.security.principal.Principal;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,7 +30,10 @@ final class AuditCommand extends ServerCommand {
     @Parameters(paramLabel = "WORD", description = "Only events that contain all these words, ignoring case.")
     private List<String> words = new ArrayList<>();
 
-    @Option(names = "--caller", paramLabel = "NAME", description = "Only events of this user, token or certificate.")
+    @Option(
+            names = "--caller",
+            paramLabel = "NAME",
+            description = "Only events of this user, token or certificate; anonymous for requests without one.")
     private String caller = "";
 
     @Option(names = "--kind", paramLabel = "KIND", description = "Only one kind of event: change, access or denied.")
@@ -67,7 +71,7 @@ final class AuditCommand extends ServerCommand {
                     .listAuditEvents(request.setPageSize(Math.min(PAGE, left)).build());
             if (!page.getFiltered()) {
                 throw new CommandException(
-                        "this older server cannot search its audit log; try: roster call ListAuditEvents");
+                        "this older server cannot search its audit log; to list its latest events, run: roster call ListAuditEvents");
             }
             print(page, table(page), out);
             problems.add(page.getProblem());
@@ -75,7 +79,7 @@ final class AuditCommand extends ServerCommand {
             request.setPageToken(page.getNextPageToken());
         } while (left > 0 && !request.getPageToken().isEmpty() && !out.checkError());
         if (left == 0 && !request.getPageToken().isEmpty()) {
-            invocation.warn("there are older events; --limit 0 prints all");
+            invocation.warn("older events are not shown; use --limit 0 to print all of them");
         }
         problems.remove("");
         requireComplete(String.join("; ", problems));
@@ -97,12 +101,12 @@ final class AuditCommand extends ServerCommand {
     }
 
     private static Table table(ListAuditEventsResponse page) {
-        Table table = new Table("TIME", "SERVER", "CALLER", "ADDRESS", "ACTION", "TARGET", "OUTCOME");
+        Table table = new Table("TIME", "SERVER", "USER", "ADDRESS", "ACTION", "TARGET", "OUTCOME");
         for (AuditEvent event : page.getEventsList()) {
             table.row(
                     Table.time(event.getAtMs()),
                     event.getServer().isEmpty() ? "-" : event.getServer(),
-                    event.getCaller(),
+                    Principal.displayName(event.getCaller()),
                     event.getAddress().isEmpty() ? "-" : event.getAddress(),
                     event.getAction(),
                     event.getTarget(),

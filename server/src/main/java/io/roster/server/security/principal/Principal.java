@@ -24,6 +24,9 @@ public record Principal(String name, List<Grant> grants, List<String> rules, Cre
     /** The principal of callers without credentials when authentication is on; may do nothing. */
     public static final Principal ANONYMOUS = new Principal("nobody", List.of());
 
+    /** What people read instead of the stored names of {@link #UNRESTRICTED} and {@link #ANONYMOUS}. */
+    public static final String ANONYMOUS_LABEL = "anonymous";
+
     /** What {@link #isName} accepts, for errors. */
     public static final String NAMES = ErrorText.ACCOUNT_CHARACTERS.english();
 
@@ -46,6 +49,11 @@ public record Principal(String name, List<Grant> grants, List<String> rules, Cre
 
     public Principal provenBy(Credential proof) {
         return new Principal(name, grants, rules, proof);
+    }
+
+    /** A stored name as tables and messages show it. JSON and files keep the stored name. */
+    public static String displayName(String name) {
+        return name.equals(UNRESTRICTED.name()) || name.equals(ANONYMOUS.name()) ? ANONYMOUS_LABEL : name;
     }
 
     /** The provider in a name; empty for a local one. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.principal;
 
+import java.util.Locale;
+
 /** A set of operations on services. Each role includes the ones before it. */
 public enum Role {
     /** Query services and subscribe to them. */
@@ -13,5 +15,10 @@ public enum Role {
 
     boolean includes(Role other) {
         return compareTo(other) >= 0;
+    }
+
+    /** As the users file and {@code --grant} spell it. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

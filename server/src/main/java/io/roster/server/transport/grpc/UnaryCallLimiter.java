@@ -45,7 +45,7 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements Ser
         }
         if (!connection.countCall(callsPerSecond, System.nanoTime())) {
             call.close(
-                    Status.RESOURCE_EXHAUSTED.withDescription("requests-per-second: " + callsPerSecond
+                    Status.RESOURCE_EXHAUSTED.withDescription("requests-per-second: limit of " + callsPerSecond
                             + " reached (use more connections, or raise the limit)"),
                     RetryPushback.of(RETRY_AFTER_MS));
             return new ServerCall.Listener<>() {};

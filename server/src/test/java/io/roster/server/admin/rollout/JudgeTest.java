@@ -94,7 +94,7 @@ class JudgeTest {
         site = new SimulatedSite(contents, 3, new Random(1));
         start(CART, 6, "5%:20s,100%:20s");
         site.restartServer(100 * MINUTE);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("6 of 6", "no answer from server-");
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("6 of 6", "no response from server-");
     }
 
     @Test

@@ -36,7 +36,7 @@ class ConfigArchiveTest {
     @Test
     void anArchiveIsNoLongerThanAllowed() {
         assertThatThrownBy(() -> ConfigArchive.write(List.of(ORDERS, ORDERS), false, 10))
-                .hasMessageContaining("bytes of an archive: 10 reached");
+                .hasMessageContaining("bytes of an archive: limit of 10 reached");
     }
 
     @Test

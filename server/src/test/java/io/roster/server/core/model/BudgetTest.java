@@ -18,7 +18,7 @@ class BudgetTest {
 
         assertThatThrownBy(() -> budget.reserve("auditor", 1))
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("bytes of polls of auditor: 500 reached (poll less)");
+                .hasMessage("bytes of polls of auditor: limit of 500 reached (poll less)");
         budget.reserve("developer", 250);
         assertThatThrownBy(() -> budget.reserve("developer", 1)).isInstanceOf(RegistryException.class);
         budget.reserve("cid", 125);
@@ -31,7 +31,7 @@ class BudgetTest {
 
         assertThatThrownBy(() -> budget.reserve("", 1))
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("bytes of polls: 1000 reached (poll less)");
+                .hasMessage("bytes of polls: limit of 1000 reached (poll less)");
         assertThat(budget.used()).isEqualTo(1_000);
     }
 

@@ -171,7 +171,7 @@ class LimitedRegistryTest {
         RecordedAck refused = a.registers("orders", "10.0.0.99:80");
         RecordedAck subscribed = a.registers("orders", InstanceText.at("10.0.0.2:80"));
         small.settle();
-        assertThat(refused.refusal()).hasMessageStartingWith("max-registry-bytes: 10000 reached");
+        assertThat(refused.refusal()).hasMessageStartingWith("max-registry-bytes: limit of 10000 reached");
         assertThat(subscribed.isOk()).as("an update that needs less memory").isTrue();
         assertThat(small.registry().stats().bytes()).isBetween(7_000L, 10_000L);
         a.disconnects();
@@ -203,7 +203,7 @@ class LimitedRegistryTest {
         RecordedAck third = a.registers("orders", "10.0.0.3:80");
         RecordedAck other = small.provider("b").registers("orders", "10.0.0.4:80");
         small.settle();
-        assertThat(third.refusal()).hasMessageStartingWith("registry-bytes-per-client: 1400 reached");
+        assertThat(third.refusal()).hasMessageStartingWith("registry-bytes-per-client: limit of 1400 reached");
         assertThat(other.isOk()).isTrue();
     }
 }

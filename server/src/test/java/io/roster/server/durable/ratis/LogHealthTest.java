@@ -72,7 +72,7 @@ class LogHealthTest {
             logs.disconnect(leader);
             eventually(() -> leader.log().view().leader().isEmpty());
 
-            assertThatThrownBy(() -> leader.append("d").join()).hasMessageContaining("no majority");
+            assertThatThrownBy(() -> leader.append("d").join()).hasMessageContaining("no quorum");
             long reportedSeconds = Long.parseLong(leader.log().view().problem().replaceAll("\\D", ""));
             assertThat(reportedSeconds).isLessThan(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lostNs) + 4);
         }

@@ -27,7 +27,7 @@ class GrpcErrorsTest {
         Metadata trailers = Objects.requireNonNull(status.getTrailers());
         assertThat(trailers.get(PUSHBACK)).isEqualTo("250");
         assertThat(trailers.keys()).contains("grpc-status-details-bin");
-        assertThat(status.getStatus().getDescription()).isEqualTo("max-streams: 3 reached (raise the limit)");
+        assertThat(status.getStatus().getDescription()).isEqualTo("max-streams: limit of 3 reached (raise the limit)");
     }
 
     @Test

@@ -62,7 +62,9 @@ class RevokedPermissionTest {
         TestStream stream = subscribes(auditor, "orders", "stock");
         annMayReadOnlyStock();
         assertThat(end(stream.end()))
-                .isEqualTo("PERMISSION_DENIED: auditor may not READ on public/DEFAULT_GROUP/orders");
+                .isEqualTo(
+                        "PERMISSION_DENIED: auditor does not have the read permission for service public/DEFAULT_GROUP/orders;"
+                                + " ask an operator for a grant such as read:public");
         assertThat(wire.node().fanouts().subscriptionCount()).isZero();
     }
 
@@ -71,7 +73,9 @@ class RevokedPermissionTest {
         ReceivedMessages<ServerMessage> watch = watches(auditor, "orders");
         annMayReadOnlyStock();
         assertThat(end(watch.end()))
-                .isEqualTo("PERMISSION_DENIED: auditor may not READ on public/DEFAULT_GROUP/orders");
+                .isEqualTo(
+                        "PERMISSION_DENIED: auditor does not have the read permission for service public/DEFAULT_GROUP/orders;"
+                                + " ask an operator for a grant such as read:public");
         assertThat(wire.node().fanouts().subscriptionCount()).isZero();
     }
 

@@ -41,7 +41,7 @@ class AccountsTest {
                 .extracting(failure -> ((RegistryException) failure).code())
                 .isEqualTo(RegistryException.Code.ABORTED);
         assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("developer", List.of(), 0)), 4))
-                .hasMessage("account developer exists already");
+                .hasMessage("account developer already exists");
     }
 
     @Test

@@ -28,10 +28,10 @@ class StreamLimitsTest {
         StreamLimits limits = limits(2, 3, 1_000);
         limits.enter(GATEWAY);
         limits.enter(GATEWAY);
-        assertThat(refusal(limits, GATEWAY)).hasMessageStartingWith("streams-per-address: 2 reached");
+        assertThat(refusal(limits, GATEWAY)).hasMessageStartingWith("streams-per-address: limit of 2 reached");
         limits.enter(WORKER);
         RegistryException tooMany = refusal(limits, WORKER);
-        assertThat(tooMany).hasMessageStartingWith("max-streams: 3 reached");
+        assertThat(tooMany).hasMessageStartingWith("max-streams: limit of 3 reached");
         assertThat(tooMany.code()).isEqualTo(RegistryException.Code.RESOURCE_EXHAUSTED);
         assertThat(tooMany.retryAfterMs()).isPositive();
         assertThat(limits.count()).isEqualTo(3);
@@ -90,7 +90,7 @@ class StreamLimitsTest {
         List<Long> retryDelaysMs = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             RegistryException refusal = refusal(limits, GATEWAY);
-            assertThat(refusal).hasMessageStartingWith("max-connects-per-second: 100 reached");
+            assertThat(refusal).hasMessageStartingWith("max-connects-per-second: limit of 100 reached");
             retryDelaysMs.add(refusal.retryAfterMs());
         }
         assertThat(retryDelaysMs).containsExactly(10L, 20L, 30L, 40L, 50L);

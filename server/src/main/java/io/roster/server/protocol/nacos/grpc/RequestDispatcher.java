@@ -130,7 +130,8 @@ final class RequestDispatcher {
         }
         if (payload.isTooLong() || payload.body().length > maxBytes) {
             response.refuse(
-                    GrpcErrorCode.OVER_THRESHOLD, "max-message-bytes: " + maxBytes + " reached (send smaller batches)");
+                    GrpcErrorCode.OVER_THRESHOLD,
+                    "max-message-bytes: limit of " + maxBytes + " reached (send smaller batches)");
             return;
         }
         NacosRequestBody body;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Nacos clients that listen to more than the server has memory for: a megabyte in {@link NacosWireServer}. */
 class ListeningBudgetTest {
 
-    private static final String REFUSAL = "bytes of names: 1048576 reached (listen to less)";
+    private static final String REFUSAL = "bytes of names: limit of 1048576 reached (listen to less)";
 
     private final NacosWireServer server = new NacosWireServer();
     private final NacosWireServer.Client client = server.client();

@@ -176,7 +176,7 @@ class UserApiTest {
                 .contains("deployer is in the users file");
         assertThat(call("PUT", "/v1/auth/users", "username=deployer&newPassword=x")
                         .body())
-                .contains("a change of this file");
+                .contains("only by editing that file");
         assertThat(call("DELETE", "/v1/auth/users?username=deployer", "").status())
                 .isEqualTo(400);
         assertThat(http.login("deployer", "secret")).isNotEmpty();
