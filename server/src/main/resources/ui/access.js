@@ -36,7 +36,7 @@ function Password() {
       <label>${t('New password')}<input name="newPassword" type="password" autocomplete="new-password" required /></label>
       <label>${t('Repeat password')}<input name="again" type="password" autocomplete="new-password" required /></label>
     <//>${isChanged && html`<p class="good" role="status">${t('The password is changed. Log in with it.')}</p>`}
-    <p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p></section>`;
+    <p class="soft">${t('After a password change, connected clients stay connected but get no new secrets. If the old password has leaked, an operator must also revoke the logins.')}</p></section>`;
 }
 
 const GrantFields = () => html`
@@ -65,7 +65,7 @@ function Edit({ title, given = {}, roles, onClose }) {
     <${Form} submit=${save} button=${t('Save')}>
       <label>${t('Name')}<input name="name" defaultValue=${given.name} readonly=${Boolean(given.name)} required /></label>
       ${roles && html`<label>${t('Password')}<input name="password" type="password" autocomplete="new-password" required=${!given.name} placeholder=${given.name && t('unchanged')} /></label>
-        ${given.name && html`<p class="soft">${t('After a new password, open streams continue but get no new secrets. If the old one has leaked, an operator must also revoke the logins.')}</p>`}
+        ${given.name && html`<p class="soft">${t('After a password change, connected clients stay connected but get no new secrets. If the old password has leaked, an operator must also revoke the logins.')}</p>`}
         ${roles.map(({ name }) => html`<label class="inline"><input type="checkbox" name=${`role ${name}`} value=${name} defaultChecked=${given.roles?.includes(name)} />${name}</label>`)}`}
     <//><//>`;
 }
@@ -94,7 +94,7 @@ function Principals() {
     ? html`<${Action} namespace=${null} label=${t('Revoke {0}', row.name)} question=${refused} run=${remove('Operator/DeleteToken', row.name)}>${t('Revoke')}<//>`
     : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
   const revoke = ({ kind, name }) => kind === 'KIND_USER' && html`${' '}<${Action} namespace=${null} label=${t('Revoke the logins of {0}', name)}
-    question=${t('Its streams end and its login tokens are rejected. Anyone who has the password can log in again.')}
+    question=${t('The open streams of this user are closed, and its login tokens are rejected. Anyone who has the password can log in again.')}
     run=${() => call('Operator/RevokeLogins', { user: name }).then(refresh)}>${t('Revoke logins')}<//>`;
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
@@ -125,6 +125,6 @@ export function Access() {
     ${access.user
       ? html`${access.user.includes('#') ? html`<p class="soft">${t('Your identity provider manages your password.')}</p>` : html`<${Password} />`}
         ${mayEverywhere('operate') && html`<${Principals} />`}`
-      : html`<section class="card"><p>${t('The server requires no authentication: everybody who can reach it may do everything.')}</p>
-        <p>${t('To turn it on, start it with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
+      : html`<section class="card"><p>${t('Authentication is off: anyone who can reach this server may do everything.')}</p>
+        <p>${t('To turn it on, start the server with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
 }

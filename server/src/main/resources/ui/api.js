@@ -46,6 +46,11 @@ export async function call(method, request = {}) {
     if (!calls.has(method)) setTimeout(() => publish('calls'));
     calls.set(method, request);
   }
+  return lookUp(method, request);
+}
+
+/** Like call, but the page does not show it as a command: it only supports the page, or it holds a secret. */
+export async function lookUp(method, request) {
   let isSlow = false;
   const timer = setTimeout(() => {
     isSlow = true;
@@ -53,7 +58,7 @@ export async function call(method, request = {}) {
     publish('slow');
   }, 1000);
   try {
-    return await send(`/roster.v1.${method}`, { 'Content-Type': 'application/json' }, body);
+    return await send(`/roster.v1.${method}`, { 'Content-Type': 'application/json' }, JSON.stringify(request));
   } finally {
     clearTimeout(timer);
     if (isSlow) slowCalls -= 1;
@@ -194,7 +199,7 @@ const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize'];
  * @param {string} method
  * @param {object | null} request
  */
-export function useCall(method, request = {}, when = 'change') {
+export function useCall(method, request = {}, when = 'change', how = call) {
   const [state, setState] = useState({});
   const subject = JSON.stringify([method, request], (key, value) => (REFINEMENTS.includes(key) ? undefined : value));
   useEffect(() => {
@@ -210,7 +215,7 @@ export function useCall(method, request = {}, when = 'change') {
       }
       isRunning = true;
       try {
-        data = await call(method, request);
+        data = await how(method, request);
         if (isOpen) setState({ subject, data, reload: load });
       } catch (error) {
         if (isOpen) setState({ subject, data, error, reload: load });
@@ -235,7 +240,7 @@ export function useCall(method, request = {}, when = 'change') {
 
 /** An error to show beside a response that names silent servers. */
 export const incomplete = (data) => data?.problem && {
-  message: data.silentMembers ? t('no answer from {0}', data.silentMembers.join(', ')) : data.problem,
+  message: data.silentMembers ? t('no response from {0}', data.silentMembers.join(', ')) : data.problem,
   coded: data.codedProblem,
 };
 

@@ -6,6 +6,7 @@ import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
 import { access, Action, Badge, Commands, Failure, Form, may, mayEverywhere, Progress } from './parts.js';
 import { NamespaceSelector } from './namespace-selector.js';
+import { QuickFind } from './quick-find.js';
 import { href, namespace, parameters, segments } from './route.js';
 import { language, languages, setLanguage, t } from './text.js';
 import { continueSignOn, SignOn } from './sign-on.js';
@@ -22,6 +23,7 @@ import { Move } from './move.js';
 import { Deployments } from './deployments.js';
 import { Diagnosis } from './diagnosis.js';
 import { GraphPage } from './graph.js';
+import { Help } from './help.js';
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const themeNow = () => localStorage.getItem('theme') ?? (dark.matches ? 'dark' : 'light');
@@ -68,6 +70,7 @@ function locate(name) {
   const menu = sections
     .map(([title, pages]) => ({ title, pages: pages.filter(([, , , isVisible]) => isVisible?.() ?? true) }))
     .filter(({ pages }) => pages.length);
+  if (name === 'help') return { menu, current: name, title: t('Help'), Page: Help };
   const [Detail, list = name] = details.get(name) ?? [];
   const page = menu.flatMap(({ pages }) => pages).find(([path]) => path === list) ?? menu[0].pages[0];
   const section = menu.find(({ pages }) => pages.includes(page));
@@ -81,7 +84,7 @@ function useRoute() {
       forgetCalls();
       setRoute(segments());
       // Arrow keys go through the namespaces one by one, so the selector keeps the focus.
-      if (!document.activeElement?.matches('.namespace, .tools *')) document.querySelector('main')?.focus({ preventScroll: true });
+      if (!document.activeElement?.matches('.namespace, .tools :not(a)')) document.querySelector('main')?.focus({ preventScroll: true });
     };
     addEventListener('hashchange', onChange);
     return () => removeEventListener('hashchange', onChange);
@@ -112,6 +115,7 @@ function Tools({ onLogout }) {
     dispatchEvent(new Event('hashchange'));
   };
   return html`<div class="tools">
+    ${onLogout && html`<a href=${href('help')}>${t('Help')}</a>`}
     <select aria-label=${t('Language')} value=${language} onChange=${(event) => setLanguage(event.target.value)}>
       ${Object.entries(languages).map(([code, name]) => html`<option value=${code}>${name}</option>`)}
     </select>
@@ -177,13 +181,14 @@ function App() {
       <a class="name" href=${href('')}><img src="icon.svg" alt="" />Roster</a>
       <${NamespaceSelector} onSelect=${selectNamespace} />
       <nav aria-label=${t('Pages')}>${menu.map((each) => html`<a href=${href(each.pages[0][0])} aria-current=${each === section ? 'true' : null}>${each.title}</a>`)}</nav>
+      <${QuickFind} />
       ${access.demo && html`<${Badge} kind="warn">${t('Demo: sample data')}<//>`}
       <${Tools} onLogout=${leave} />
     </header>
-    ${section.pages.length > 1 && html`<nav class="pages" aria-label=${t('Pages of this section')}>
+    ${section?.pages.length > 1 && html`<nav class="pages" aria-label=${t('Pages of this section')}>
       ${section.pages.map(([path, text]) => html`<a href=${href(path)} aria-current=${path === current ? 'page' : null}>${text}</a>`)}</nav>`}
     <main id="content" tabindex="-1">
-      ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows what it knew last and connects again by itself.')}</div>`}
+      ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows the last known data and reconnects automatically.')}</div>`}
       ${isStale && html`<div class="notice" role="status">${t('This member has no quorum or is behind its leader. The page may be stale.')}</div>`}
       <${Page} key=${[namespace(), ...route].join('/')} path=${rest} service=${service} />
       <${Commands} />

@@ -4,7 +4,8 @@
 // The page that searches the audit logs of all servers.
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { Failure, Pages, Scope, Table, useFilter } from './parts.js';
+import { access, Failure, Pages, Scope, Table, useFilter } from './parts.js';
+import { ANONYMOUS, detailText, diffHref, targetText, userName } from './stored-text.js';
 import { auditName, clock, fromServer, t } from './text.js';
 
 /**
@@ -21,9 +22,8 @@ const PAGE = 50;
  */
 const epochMs = (time) => Math.max(1, new Date(time).getTime()) || 0;
 
-/** Only reserved names are translated: a user may be called "login". */
-const RESERVED = ['anybody', 'the server', 'the cluster', 'the users file'];
-const subject = (name = '') => (RESERVED.includes(name) ? auditName(name) : name);
+/** The log stores other names for a request without a user. @param {string} typed */
+const storedName = (typed) => (typed === t('anonymous') ? ANONYMOUS[access.user ? 1 : 0] : typed);
 
 /** @param {AuditEvent} event */
 const outcome = (event) => fromServer(auditName(event.outcome), event.codedOutcome);
@@ -31,11 +31,12 @@ const outcome = (event) => fromServer(auditName(event.outcome), event.codedOutco
 /** @returns {Column[]} */
 const columns = () => [
   [t('Time'), (event) => html`${clock(event.atMs)}<div class="soft">${event.server}</div>`, '', (event) => event.atMs],
-  [t('Who'), (event) => subject(event.caller)],
+  [t('Who'), (event) => userName(event.caller)],
   [t('From'), (event) => html`<span class="mono">${event.address}</span>`],
   [t('Action'), (event) => auditName(event.action)],
-  [t('Target'), (event) => html`${subject(event.target)}<div class="soft mono">${event.detail}</div>`],
+  [t('Target'), (event) => html`${targetText(event)}<div class="soft mono">${detailText(event)}</div>`],
   [t('Outcome'), (event) => html`<span class=${event.refused ? 'bad' : ''}>${outcome(event)}</span>`],
+  ['', (event) => diffHref(event) && html`<a href=${diffHref(event)}>${t('Show the diff')}</a>`, 'actions'],
 ];
 
 /** @returns {unknown} the page */
@@ -45,7 +46,7 @@ export function Audit() {
   const { data, error, reload } = useCall('Operator/ListAuditEvents', {
     allServers: true,
     text: filter.get('search'),
-    caller: filter.get('caller'),
+    caller: storedName(filter.get('caller')),
     kind: filter.get('kind') || undefined,
     sinceMs: epochMs(filter.get('since')),
     untilMs: epochMs(filter.get('until')),

@@ -37,14 +37,16 @@ async function createEditor(parent) {
 /**
  * Edits a text and keeps its line endings.
  * @param {{ value: string, syntax: string, problem?: Problem, readOnly?: boolean,
- *   onChange: (value: string) => void }} props
+ *   onChange: (value: string) => void, controls?: { insert?: (text: string) => void } }} props
+ *   `controls` receives a function that replaces the selection.
  */
-export function CodeEditor({ value, syntax, problem, readOnly, onChange }) {
+export function CodeEditor({ value, syntax, problem, readOnly, onChange, controls = {} }) {
   const element = useRef();
   const [editor, setEditor] = useState(null);
   const [error, setError] = useState(null);
   const latest = useRef({}).current;
   latest.onChange = onChange;
+  controls.insert = (text) => editor?.replaceSelection(text);
   useEffect(() => {
     createEditor(element.current).then((created) => {
       created.on('changes', (/** @type {unknown} */ source, /** @type {{ origin?: string }[]} */ changes) => {

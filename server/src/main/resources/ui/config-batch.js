@@ -6,6 +6,7 @@ import { html, useEffect, useRef, useState } from './preact.js';
 import { incomplete } from './api.js';
 import { Checked } from './config-check.js';
 import { nameOf, Outcome } from './config-parts.js';
+import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
 import { Action, Badge, Failure } from './parts.js';
 import { configHref } from './route.js';
@@ -35,7 +36,7 @@ function Listeners({ audience }) {
 /** @param {{plan: Plan, startsOpen: boolean}} props */
 function Change({ plan, startsOpen }) {
   const [isOpen, setOpen] = useState(startsOpen);
-  const { key, effect, warnings = [], contents, check, error } = plan;
+  const { key, effect, warnings = [], contents, draft, check, error } = plan;
   return html`<li>
     <a href=${configHref(key)}>${key.namespace}/${nameOf(key)}</a>
     ${effect && html` <${Badge} kind=${plan.isDone ? 'good' : ''}>${effect}<//>`}
@@ -47,6 +48,7 @@ function Change({ plan, startsOpen }) {
     ${check && html`<${Checked} check=${check} />`}
     ${plan.run && html`<${Listeners} audience=${plan.audience} />`}
     <${Failure} error=${error} />
+    ${draft && html`<${OpenAsDraft} configKey=${key} draft=${draft} />`}
   </li>`;
 }
 
@@ -69,7 +71,7 @@ export function Batch({ tasks, button, done }) {
       if (!isShown.current) return;
       /** @type {Plan} */
       const next = characters > MAX_CHARACTERS
-        ? { key, error: new Error(t('The contents are too large together. Select fewer.')) }
+        ? { key, error: new Error(t('The selected configurations are too large for one preview. Select fewer.')) }
         : await plan().catch((error) => ({ key, error }));
       characters += next.contents ? next.contents.before.length + next.contents.after.length : 0;
       setPlans((before) => [...before, next]);
@@ -102,6 +104,6 @@ export function Batch({ tasks, button, done }) {
       <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>
       <${Action} main run=${runAll}>${button(changes)}<//></div>`}
     ${['running', 'ended'].includes(phase) && html`<${Outcome}><span class=${failed ? 'bad' : ''}>${phase === 'running'
-      ? t('{0} to go. Leaving stops the rest.', changes)
+      ? t('{0} remaining. If you leave this page, they are skipped.', changes)
       : t('Done: {0}. Failed: {1}.', plans.filter((each) => each.isDone).length, failed)}</span><//>`}`;
 }

@@ -7,6 +7,7 @@ import { chosenType } from './config-versions.js';
 import { Difference } from './difference.js';
 import { merge } from './lines.js';
 import { Action } from './parts.js';
+import { reasonText, userName } from './stored-text.js';
 import { clock, count, t } from './text.js';
 
 /** @import { Version } from './config-versions.js' */
@@ -14,7 +15,8 @@ import { clock, count, t } from './text.js';
 
 /** Who published a version, when and why. @param {Version} version */
 export const origin = ({ revision, author, address, changedAtMs, message }) => (
-  [t('Revision {0}', count(revision)), author || address, clock(changedAtMs), message].filter(Boolean).join(' · '));
+  [t('Revision {0}', count(revision)), userName(author) || address, clock(changedAtMs), reasonText({ message })]
+    .filter(Boolean).join(' · '));
 
 /**
  * Shows both changes, and moves the draft to the stable version when the user has chosen how.

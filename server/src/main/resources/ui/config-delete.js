@@ -23,12 +23,12 @@ async function remove(request) {
 const Confirmation = ({ content, children, ...dialog }) => html`<${ReplaceDialog} ...${dialog} run=${remove}
     version=${{ revision: '0', content, removed: true }} button=${t('Delete')}>
   ${children}
-  ${dialog.config.grays.length > 0 && html`<div class="notice">${t('This also ends its gray releases.')}</div>`}<//>`;
+  ${dialog.config.grays.length > 0 && html`<div class="notice">${t('This also ends its gray versions.')}</div>`}<//>`;
 
 /** @param {object} props */
 const DeleteOwn = (props) => html`<${Confirmation} ...${props} content="">
-  <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}
-    ${' '}${t('If a parent namespace has the same configuration, they get that one.')}</p><//>`;
+  <p>${t('Listeners are notified of the deletion. You can restore it from the history for up to 30 days.')}
+    ${' '}${t('If a parent namespace has the same configuration, the listeners get that one.')}</p><//>`;
 
 /** @param {{ config: ConfigState, namespace: string }} props */
 function DeleteOverride({ namespace, ...dialog }) {

@@ -37,7 +37,7 @@ function useSummary(request) {
 const sentencesOf = (summary) => [
   summary.applied && t('Applied: {0}.', count(summary.applied)),
   summary.needsRestart && t('Waiting for a restart: {0}.', count(summary.needsRestart)),
-  summary.delivered && t('Delivered without a report: {0}.', count(summary.delivered)),
+  summary.delivered && t('Received, but cannot report whether they applied it: {0}.', count(summary.delivered)),
   summary.pending && t('Pending: {0}.', count(summary.pending)),
   summary.otherVersion && t('On another version: {0}.', count(summary.otherVersion)),
   silence(summary)?.message,
@@ -51,7 +51,7 @@ const sentencesOf = (summary) => [
 function Outcome({ config: { key }, version, isNew, children }) {
   const { data, error } = useSummary({ key, gray: version.gray });
   const revision = count(version.revision);
-  const name = version.gray ? t('Gray release {0}', version.gray) : t('Revision {0}', revision);
+  const name = version.gray ? t('Gray version {0}', version.gray) : t('Revision {0}', revision);
   // A member that lags behind, or is ahead, counts another version.
   const summary = isInherited(key, version) || data?.revision === version.revision ? data : undefined;
   if (error) return html`<p class="warn">${t('{0}: the state of its listeners is unknown.', name)}</p>`;
@@ -60,7 +60,7 @@ function Outcome({ config: { key }, version, isNew, children }) {
   const total = applied + needsRestart + delivered + pending + rejected;
   if (rejected) {
     return html`<div class="notice error" role="alert"><div>
-        <strong>${t('{0}: {1} of {2} listeners rejected it.', name, count(rejected), count(total))}</strong>
+        <strong>${t('{0}: {1} of {2} {2|listener|listeners} rejected it.', name, count(rejected), count(total))}</strong>
         ${' '}${sentencesOf(summary)}
         <ul>${rejections.map(({ namespace, reason, listeners }) => html`<li>${namespace === key.namespace
           ? t('{0} rejected: {1}', count(listeners), reason)
@@ -70,7 +70,7 @@ function Outcome({ config: { key }, version, isNew, children }) {
   if (!total && !isNew) return null;
   const isOpen = pending || needsRestart || summary.silentMembers || summary.awaitsReconnects;
   return html`<p class=${isOpen ? 'warn' : 'soft'}>${total
-    ? t('{0}, listeners: {1}.', name, count(total)) : t('{0} reaches no listener now.', name)}
+    ? t('{0} has {1} {1|listener|listeners}.', name, count(total)) : t('{0} has no listeners.', name)}
     ${' '}${sentencesOf(summary)}</p>`;
 }
 

@@ -9,11 +9,13 @@ import { problemOf, Verdict } from './config-check.js';
 import { Conflict } from './config-conflict.js';
 import { mayWrite } from './config-parts.js';
 import { contentRequest, PublishDialog } from './config-publish.js';
+import { Seal } from './config-seal.js';
 import { chosenType } from './config-versions.js';
 import { Difference } from './difference.js';
 import { useDraft } from './drafts.js';
 import { markerLine } from './lines.js';
 import { Action } from './parts.js';
+import { parameters } from './route.js';
 import { count, number, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
@@ -59,7 +61,8 @@ export function Editor({ config, onPublished }) {
   const { draft, save, finish, isStored } = useDraft(key);
   const shown = draft ?? { base: stable, content: stable.content ?? '', type: chosenType(stable) };
   const [reviewed, setReviewed] = useState(null);
-  const [isComparing, setComparing] = useState(false);
+  const [isComparing, setComparing] = useState(parameters().has('changes'));
+  const controls = useRef({}).current;
   const card = useRef();
   const [note, setNote] = useState('');
   const { check, problem, run } = useCheck(key, shown);
@@ -85,7 +88,7 @@ export function Editor({ config, onPublished }) {
       finish(reviewed);
       setNote(t('Published as revision {0}.', count(revision)));
     }
-    if (mode === 'gray') setNote(t('Published as a gray release with revision {0}.', count(revision)));
+    if (mode === 'gray') setNote(t('Published as a gray version with revision {0}.', count(revision)));
   };
   /** The buttons of the conflict vanish, so the focus moves to the text. @param {Draft} resolved */
   const onResolved = (resolved) => {
@@ -106,10 +109,12 @@ export function Editor({ config, onPublished }) {
             html`<option value=${each}>${each || t('automatic')}</option>`))}</select></label>
         <span class=${note ? 'good' : 'soft'} role="status">
           ${isReadOnly && `${t('You may only read this configuration.')} `}
-          ${note || (draft && t('This is your draft. It is not published for all.'))}</span></div>
+          ${note || (draft && t('This is your draft. It is not the stable version yet.'))}</span></div>
       ${(draft || !isReadOnly) && html`<div class="row">
         <${Action} disabled=${!draft} question=${t('Your unpublished changes are lost.')} run=${() => save(null)}>
           ${t('Discard')}<//>
+        ${!isReadOnly && !shown.base.encryptedDataKey
+          && html`<${Seal} configKey=${key} onSealed=${(/** @type {string} */ sealed) => controls.insert(sealed)} />`}
         <${Action} run=${run}>${t('Check')}<//>
         <button type="button" aria-expanded=${isComparing} onClick=${() => setComparing(!isComparing)}>
           ${t('Changes')}</button>
@@ -117,6 +122,7 @@ export function Editor({ config, onPublished }) {
           onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div>`}</div>
     <div class="side-by-side">
       <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()} readOnly=${isReadOnly}
+        controls=${controls}
         problem=${marker ?? problem} onChange=${(/** @type {string} */ content) => edit({ content })} />
       ${isComparing && html`<${Difference} before=${shown.base.content} after=${shown.content} />`}</div>
     ${check && !marker && html`<${Verdict} check=${check} />`}

@@ -29,7 +29,7 @@ export function Export({ group, dataIdPrefix, onClose, onDone }) {
   /** @param {{namespace: string}} fields */
   const submit = (fields) => download(fields).then(onDone);
   return html`<${Dialog} title=${t('Export configurations')} onClose=${onClose}>
-    <p class="soft">${t('A file holds one namespace.')} ${t('To export search results, select their rows.')}</p>
+    <p class="soft">${t('An export file holds only one namespace.')} ${t('To export search results, select their rows.')}</p>
     <${Form} submit=${submit} button=${t('Export')}>
       <${SelectedNamespace} />
       <label>${t('Group')}<input name="group" defaultValue=${group} placeholder=${t('all')} /></label>
@@ -42,7 +42,7 @@ export function Export({ group, dataIdPrefix, onClose, onDone }) {
 export function ExportSelected({ configs, onClose }) {
   const namespaces = namespacesOf(configs);
   return html`<${Dialog} title=${t('Export configurations')} namespace=${namespaces.join(', ')} onClose=${onClose}>
-    ${namespaces.length > 1 && html`<p class="soft">${t('A file holds one namespace.')}</p>`}
+    ${namespaces.length > 1 && html`<p class="soft">${t('An export file holds only one namespace.')}</p>`}
     <ul class="config-changes">${namespaces.map((namespace) => {
       const names = configs.filter(({ key }) => key.namespace === namespace).map(({ key }) => nameOf(key));
       return html`<li><p>${names.join(', ')}</p>

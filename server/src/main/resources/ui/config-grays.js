@@ -15,13 +15,13 @@ import { count, number, t } from './text.js';
 
 /** @type {Record<string, { label: string, complete: RegExp, limits?: object }>} */
 const kinds = {
-  percent: { label: t('a share in percent'), complete: /^(\d\d?|100)$/, limits: { type: 'number', min: 0, max: 100 } },
+  percent: { label: t('a percentage'), complete: /^(\d\d?|100)$/, limits: { type: 'number', min: 0, max: 100 } },
   addresses: { label: t('addresses, separated by commas'), complete: /./ },
   tag: { label: t('a tag'), complete: /./ },
-  label: { label: t('a label=value'), complete: /.=./, limits: { pattern: '.+=.+' } },
+  label: { label: t('a label (key=value)'), complete: /.=./, limits: { pattern: '.+=.+' } },
 };
 
-const OUTDATED = t('This gray release was ended or replaced meanwhile.');
+const OUTDATED = t('This gray version was ended or replaced meanwhile.');
 
 /** @param {Version} version @param {{ grays?: Version[] }} history */
 const isInForce = ({ revision }, { grays = [] }) => grays.some((each) => each.revision === revision);
@@ -56,7 +56,7 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
   /** @param {{ target: HTMLInputElement }} event */
   const onInput = ({ target }) => setFields({ ...fields, [target.name]: target.value });
   return html`<div class="row" onInput=${onInput}>
-      <label>${t('Gray release name')}<input name="gray" value=${gray} placeholder="trial" required /></label>
+      <label>${t('Gray version name')}<input name="gray" value=${gray} placeholder="trial" required /></label>
       <label>${t('Clients')}<select name="kind" value=${kind}>
         ${Object.entries(kinds).map(([id, { label }]) => html`<option value=${id}>${label}</option>`)}</select></label>
       <label>${t('Value')}
@@ -64,7 +64,7 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
       <datalist id="offered">${[...new Set(offered[kind])].map((each) => html`<option value=${each} />`)}</datalist>
     </div>
     ${replaced && html`<div class="notice" role="status">
-      ${t('This replaces the gray release {0} for {1}.', gray, ruleText(replaced.rule))}</div>`}
+      ${t('This replaces the gray version {0} for {1}.', gray, ruleText(replaced.rule))}</div>`}
     ${loaded && html`<${Difference} before=${loaded.content} after=${content} />`}`;
 }
 
@@ -93,19 +93,19 @@ export function Grays({ config }) {
     [t('Revision'), (row) => count(row.revision), 'number'],
     ['', (row) => mayWrite(config.key) && html`<button type="button" aria-label=${t('Publish {0} for all', row.gray)}
         onClick=${() => setPromoted(row)}>${t('Publish for all')}</button>
-      ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These applications return to the main version.')}
+      ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These listeners return to the stable version.')}
         run=${() => end(row)}>${t('End')}<//>`, 'actions'],
   ];
   return html`<section class="card config-stack">
-    ${endError && html`<p class="bad">${t('The content was published for all, but the gray release was not ended.')}</p>
+    ${endError && html`<p class="bad">${t('The content was published for all, but the gray version was not ended.')}</p>
       <${Failure} error=${endError} />`}
-    <${Table} caption=${t('Gray releases')} rows=${config.grays.map((each) => ({ ...each, key: each.revision }))}
-      columns=${columns} empty=${t('There is no gray release. Publish offers one.')} />
+    <${Table} caption=${t('Gray versions')} rows=${config.grays.map((each) => ({ ...each, key: each.revision }))}
+      columns=${columns} empty=${t('There is no gray version. To create one, edit the content and choose Publish.')} />
     ${promoted && html`<${ReplaceDialog} config=${config} version=${promoted} run=${promote}
         title=${t('Publish {0} for all', promoted.gray)} button=${t('Publish for all')}
         outdated=${!isInForce(promoted, config) && OUTDATED} onClose=${() => setPromoted(null)}>
       ${number(config.stable.revision) > number(promoted.revision) && html`<label class="inline bad">
         <input type="checkbox" required />
-        ${t('Overwrite revision {0}, which is newer than this gray release', count(config.stable.revision))}</label>`}
+        ${t('Overwrite revision {0}, which is newer than this gray version', count(config.stable.revision))}</label>`}
     <//>`}</section>`;
 }

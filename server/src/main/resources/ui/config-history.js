@@ -6,9 +6,12 @@ import { html, useState } from './preact.js';
 import { call } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
+import { RevisionChanges } from './config-revision.js';
 import { isRollout, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Dialog, Failure, Table } from './parts.js';
+import { parameters, replaceParameters } from './route.js';
+import { reasonText, userName } from './stored-text.js';
 import { clock, count, number, t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
@@ -37,11 +40,19 @@ function Comparison({ config, version, onClose }) {
 export function History({ config }) {
   const [compared, setCompared] = useState(null);
   const [restored, setRestored] = useState(null);
+  const [, show] = useState(null);
+  const linked = parameters().get('revision');
+  const closeLinked = () => {
+    const query = parameters();
+    query.delete('revision');
+    replaceParameters(query);
+    show({});
+  };
   /** @param {object} request */
   const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
   /** @param {Version} row */
   const stateOf = (row) => [
-    row.gray && (isRollout(row) ? t('Canary rollout') : t('gray release: {0}', row.gray)),
+    row.gray && (isRollout(row) ? t('Canary rollout') : t('gray version: {0}', row.gray)),
     row.removed && t('removed'),
     row.revision === config.stable.revision && t('current'),
   ].filter(Boolean).join(', ');
@@ -49,8 +60,8 @@ export function History({ config }) {
   const columns = [
     [t('Revision'), (row) => count(row.revision), 'number', (row) => number(row.revision)],
     [t('Time'), (row) => clock(row.changedAtMs), '', (row) => number(row.changedAtMs)],
-    [t('Who'), (row) => row.author || row.address],
-    [t('Reason'), (row) => row.message],
+    [t('Who'), (row) => userName(row.author) || row.address],
+    [t('Reason'), reasonText],
     [t('State'), stateOf],
     ['', (row) => !row.removed && html`
       ${row.revision !== config.stable.revision && mayWrite(config.key) && html`<button type="button"
@@ -62,6 +73,7 @@ export function History({ config }) {
   return html`<section class="card">
     <${Table} caption=${t('History')} rows=${config.versions.map((each) => ({ ...each, key: each.revision }))}
       columns=${columns} empty=${t('Nothing is published yet.')} />
+    ${linked && html`<${RevisionChanges} config=${config} revision=${linked} onClose=${closeLinked} />`}
     ${compared && html`<${Comparison} config=${config} version=${compared} onClose=${() => setCompared(null)} />`}
     ${restored && html`<${ReplaceDialog} config=${config} version=${restored} run=${restore} button=${t('Restore')}
       title=${t('Restore revision {0}', count(restored.revision))} onClose=${() => setRestored(null)} />`}</section>`;

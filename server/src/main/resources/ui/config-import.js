@@ -63,7 +63,7 @@ function Preview({ request, result, onDone }) {
     <${Warnings} ...${result} />
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
     ${result.refused
-      ? html`<p class="bad" role="status">${t('Some exist already, so nothing would be published.')}</p>`
+      ? html`<p class="bad" role="status">${t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')}</p>`
       : html`<p><${Action} main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//></p>`}`;
 }
 
@@ -82,7 +82,7 @@ export function Import({ onClose, onDone }) {
     const edit = edits.current;
     if (file.size > MAX_FILE_BYTES) {
       throw new Error(`${t('file: {0} bytes (expected: at most 10 MiB)', file.size)}. ${
-        t('Of a database, dump only the tables config_info and tenant_info.')}`);
+        t('For a database, dump only the tables config_info and tenant_info.')}`);
     }
     const request = { archive: await base64Of(file), ...fields, strict: true };
     const result = await call('Config/Import', { ...request, checkOnly: true, listUnusable: true });

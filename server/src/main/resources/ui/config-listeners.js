@@ -42,7 +42,7 @@ const columns = [
   [t('Address'), (row) => html`<span class="mono">${addressOf(row)}</span>`],
   [t('Application'), (row) => row.app],
   [t('User'), (row) => row.user],
-  [t('Has revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
+  [t('Current revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
   [t('State'), (row) => html`${stateOf(row)} ${row.gray}`],
   [t('Server'), (row) => row.server ?? t('this server')],
 ];
@@ -60,13 +60,13 @@ export function Listeners({ config }) {
   return html`<section class="card config-stack"><${Failure} error=${error ?? incomplete(data)} />
     ${isDenied && html`<${Denied} />`}
     ${rows.length > 0 && html`<p class=${current < rows.length ? 'bad' : 'soft'}>
-      ${t('{0} of {1} have the content that they should have.', count(current), count(rows.length))}</p>`}
-    ${restarts > 0 && html`<div class="notice">${t('Listeners that need a restart to use all of it: {0}.', count(restarts))}</div>`}
+      ${t('{0} of {1} {1|listener is|listeners are} up to date.', count(current), count(rows.length))}</p>`}
+    ${restarts > 0 && html`<div class="notice">${t('Listeners that need a restart to apply all values: {0}.', count(restarts))}</div>`}
     ${heirs.length > 0 && html`<p>${t('Inheriting namespaces have their own lists of listeners:')}
       ${heirs.map((namespace, index) => html`${index ? ', ' : ' '}
         <a href=${configHref({ ...config.key, namespace }, { tab: 'listeners' })}>${namespace}</a>`)}</p>`}
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} columns=${columns}
-      empty=${t('No application listens now.')} />`}</section>`;
+      empty=${t('This configuration has no listeners.')} />`}</section>`;
 }
 
 /**
@@ -90,10 +90,10 @@ export function Recipients({ config, mode, gray, rule }) {
     ${config.canary && ['all', 'delete'].includes(mode)
       && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
     ${data && !error && html`<p role="status" class=${rule && !reached.length ? 'bad' : ''}>${mode === 'canary'
-        ? t('Step by step, it reaches {0} of {1} applications that listen now.', ...numbers)
-        : t('It reaches {0} of {1} applications that listen now.', ...numbers)}
+        ? t('Step by step, it reaches {0} of {1} {1|listener|listeners}.', ...numbers)
+        : t('It reaches {0} of {1} {1|listener|listeners}.', ...numbers)}
         ${matching.length > reached.length
-          && ` ${t('Listeners that keep their gray release: {0}.', count(matching.length - reached.length))}`}</p>
+          && ` ${t('Listeners that keep their gray version: {0}.', count(matching.length - reached.length))}`}</p>
       <ul class="recipients">
         ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${each.app} <code>${addressOf(each)}</code></li>`)}
         ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}</ul>`}`;

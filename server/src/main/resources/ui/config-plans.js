@@ -4,6 +4,7 @@
 // Finds out what a copy or a deletion of a configuration would do, and returns the call that does exactly that.
 import { call } from './api.js';
 import { mayWrite } from './config-parts.js';
+import { chosenType } from './config-versions.js';
 import { t } from './text.js';
 
 /**
@@ -17,6 +18,7 @@ import { t } from './text.js';
  * @property {string} [effect]
  * @property {(string | false | undefined)[]} [warnings]
  * @property {{before: string, after: string}} [contents]
+ * @property {import('./drafts.js').Draft} [draft] the copy as a draft of the target; absent if the user cannot edit that
  * @property {object} [check] the server's check of the content
  * @property {Audience} [audience] absent if the user may not list listeners
  * @property {import('./config-parts.js').Rejection} [error] why it cannot be done
@@ -35,7 +37,7 @@ const audienceOf = (key) => call('Config/ListListeners', { key }).catch(ignoring
 /** @param {Configuration} [config] */
 const isSealed = (config) => config?.content?.includes('roster-sealed.v1.');
 
-const changedMeanwhile = () => new Error(t('It has changed since the preview, and was left as it is.'));
+const changedMeanwhile = () => new Error(t('Skipped, because it has changed since the preview.'));
 
 /** @param {{code: string}} error */
 const onRejected = (error) => Promise.reject(error.code === 'aborted' ? changedMeanwhile() : error);
@@ -62,7 +64,7 @@ export async function planDeletion({ key, revision }) {
   return {
     key,
     audience,
-    warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray releases end.'),
+    warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray versions end.'),
       releases.overriddenNamespace && t('Listeners switch to the content of {0}.', releases.overriddenNamespace)],
     async run(message) {
       if ((await releasesOf(key)).revisions !== releases.revisions) throw changedMeanwhile();
@@ -90,13 +92,25 @@ function publication({ content, type, encryptedDataKey, app, tags, description }
 /** @type {(source: Configuration, target?: Configuration) => (string | false | undefined)[]} */
 const copyWarnings = (source, target) => [
   source.inheritedFrom && t('The source is inherited from {0}.', source.inheritedFrom),
-  target?.inheritedFrom && t('The target inherits it from {0}. A copy ends that.', target.inheritedFrom),
+  target?.inheritedFrom && t('The target inherits it from {0}. After a copy, it has its own version.', target.inheritedFrom),
   target && ![target.type, 'text'].includes(source.type) && t('The type becomes {0}.', source.type),
-  target && (source.encryptedDataKey || target.encryptedDataKey) && t('An encrypted content cannot be compared.'),
+  target && (source.encryptedDataKey || target.encryptedDataKey) && t('Encrypted content cannot be compared.'),
   source.encryptedDataKey && t('The data key is copied too. Clients of the target must be able to decrypt it.'),
   isSealed(source) && t('Sealed values are bound to their namespace. Seal them again and edit the target.'),
   isSealed(target) && !isSealed(source) && t('A copy removes the sealed values of the target.'),
 ];
+
+/** @type {(source: Configuration, key: ConfigKey, target?: Configuration) => import('./drafts.js').Draft} */
+const draftOf = (source, key, target) => ({
+  base: {
+    key: { ...key, namespace: target?.inheritedFrom ?? key.namespace },
+    revision: target?.revision ?? '0',
+    content: target?.content ?? '',
+    type: target?.type,
+  },
+  content: source.content ?? '',
+  type: chosenType(target ?? source),
+});
 
 /**
  * @param {ConfigKey} from
@@ -108,7 +122,7 @@ export async function planCopy(from, namespace) {
   const [source, target, ofSource, releases] = await Promise.all(
     [stableOf(from), stableOf(key), releasesOf(from), releasesOf(key)]);
   if (!source) throw new Error(t('Nothing is published in {0}.', from.namespace));
-  const warnings = [ofSource.revisions && t('Gray releases and rollouts of the source are left out.')];
+  const warnings = [ofSource.revisions && t('Only the stable version of the source is compared, not its gray versions or rollout.')];
   if (target && source.content === target.content && source.encryptedDataKey === target.encryptedDataKey) {
     const effect = target.inheritedFrom ? t('equal, inherited from {0}', target.inheritedFrom) : t('equal');
     return { key, effect, warnings: [...warnings, releases.revisions && t('Some clients get another version.')] };
@@ -118,14 +132,15 @@ export async function planCopy(from, namespace) {
     key,
     effect: target ? t('differs') : t('missing'),
     warnings: [...warnings, ...copyWarnings(source, target),
-      releases.hasGray && t('Clients of a gray release keep their version.')],
+      releases.hasGray && t('Clients of a gray version keep their version.')],
     contents: isEncrypted ? undefined : { before: target?.content ?? '', after: source.content ?? '' },
+    draft: isEncrypted || !mayWrite(key) ? undefined : draftOf(source, key, target),
   };
   if (releases.hasRollout) {
     return { ...comparison, error: new Error(t('A rollout is running in the target. End it before you copy.')) };
   }
   if (isEncrypted && !source.encryptedDataKey) {
-    return { ...comparison, error: new Error(t('Plain text is not copied over an encrypted configuration.')) };
+    return { ...comparison, error: new Error(t('The target is encrypted, so it cannot be overwritten with plain text.')) };
   }
   const request = publication(source, key, target);
   /** @param {string} message */

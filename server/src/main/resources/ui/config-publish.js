@@ -20,7 +20,7 @@ import { t } from './text.js';
 const modes = {
   all: { label: t('All at once'), button: t('Publish') },
   canary: { label: t('Canary rollout'), button: t('Start the rollout') },
-  gray: { label: t('Gray release to selected clients'), button: t('Publish for them') },
+  gray: { label: t('Gray version for selected clients'), button: t('Publish the gray version') },
 };
 
 /**

@@ -58,7 +58,7 @@ export function Config({ path: [namespace, group, dataId] }) {
         ['content', t('Content'), () => html`<${Editor} config=${config} onPublished=${onPublished} />`],
         ['history', t('History'), () => html`<${History} config=${config} />${isPast && progress}`],
         ['listeners', t('Listeners'), () => html`<${Listeners} config=${config} />`],
-        ['gray', t('Gray releases') + grayCount, () => html`<${Grays} config=${config} />`],
+        ['gray', t('Gray versions') + grayCount, () => html`<${Grays} config=${config} />`],
         ['compare', t('Compare'), () => html`<${CompareNamespaces} configKey=${key} />`],
       ]} />`}`;
 }

@@ -14,6 +14,7 @@ import { Action, Badge, Dialog, Failure, Form, Pages, Table, useFilter } from '.
 import { silence, usePoll } from './poll.js';
 import { RunningRollouts } from './rollout.js';
 import { configHref, namespace } from './route.js';
+import { userName } from './stored-text.js';
 import { clock, count, number, t } from './text.js';
 
 /** Config.Export takes no more names than this. */
@@ -39,8 +40,8 @@ function DeleteSelected({ configs, onClose }) {
   const tasks = configs.map((config) => ({ key: config.key, plan: () => planDeletion(config) }));
   const namespaces = namespacesOf(configs).join(', ');
   return html`<${Dialog} title=${t('Delete configurations')} namespace=${namespaces} onClose=${onClose}>
-    <p>${t('Listeners are notified of the deletion. The history is kept for a while.')}
-      ${' '}${t('If a parent namespace has the same configuration, they get that one.')}</p>
+    <p>${t('Listeners are notified of the deletion. You can restore it from the history for up to 30 days.')}
+      ${' '}${t('If a parent namespace has the same configuration, the listeners get that one.')}</p>
     <${Batch} tasks=${tasks} button=${(changes) => t('Delete {0}', changes)} done=${t('deleted')} />
   <//>`;
 }
@@ -87,7 +88,7 @@ const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
   !deleted && [t('Type'), ({ config }) => config.type],
   [deleted ? t('Deleted') : t('Changed'), ({ config }) => clock(config.changedAtMs), '',
     ({ config }) => number(config.changedAtMs)],
-  [t('Who'), ({ config }) => config.author || config.address],
+  [t('Who'), ({ config }) => userName(config.author) || config.address],
   deleted && ['', (row) => html`<${Restore} ...${row} onDone=${onDone} />`, 'actions'],
 ].filter(Boolean);
 

@@ -67,7 +67,7 @@ export function Consumers({ service }) {
   return html`<section class="card"><${Failure} error=${failure} />
     ${lostWarning(data) && html`<p class="bad">${lostWarning(data)}</p>`}
     ${data?.subscribers && html`<p class=${data.behind ? 'bad' : 'soft'}>
-      ${t('{0} of {1} subscribers have the current list.', current, count(data.subscribers))}</p>`}
+      ${t('{0} of {1} {1|subscriber has|subscribers have} the current list.', current, count(data.subscribers))}</p>`}
     ${data && html`<${Table} caption=${t('Consumers')} rows=${rows} empty=${failure ? '' : t('No subscribers.')}
       columns=${columns} />`}
     ${polled(callers.data) && html`<p class="soft">${polled(callers.data)}</p>`}</section>`;

@@ -4,20 +4,22 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, lostWarning, useCall } from './api.js';
+import { useDrainTargets } from './drain-targets.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
+import { userName } from './stored-text.js';
 import { Success } from './success.js';
 import { clock, count, number, t } from './text.js';
 
 const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
-const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half') };
+const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half of its healthy instances') };
 
 const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);
 
 export function Effect({ effect }) {
   const rows = (effect.services ?? []).map((each) => ({ ...each, key: JSON.stringify(each.service) }));
   const note = (row) => [
-    row.problem ?? (row.behind && t('Not complete yet. Subscribers behind: {0}.', row.behind)),
+    row.problem ?? (row.behind && t('Not complete yet. Subscribers without the new list: {0}.', row.behind)),
     losses[row.loss],
     row.emptiedClusters && t('no healthy instance left in cluster {0}', row.emptiedClusters.join(', ')),
     row.unhealthyListed && t('protection threshold reached: consumers get {0} unhealthy', row.unhealthyListed),
@@ -25,18 +27,18 @@ export function Effect({ effect }) {
     row.inheritedBy && t('inherited by {0}', row.inheritedBy.join(', ')),
     row.ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', row.ignoringEmptyList.join(', ')),
   ].filter(Boolean).join('; ');
-  const callers = (row) => [...(row.callers ?? []), row.polled && t('(polled)'), row.callersProblem && t('(others not known)')];
+  const callers = (row) => [...(row.callers ?? []), row.polled && t('(and clients that poll)'), row.callersProblem && t('(there may be others)')];
   return html`<${Table} caption=${t('Effect')} rows=${rows} empty="" columns=${[
     [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
     [t('Namespace'), (row) => row.service.namespace],
     [t('Group'), (row) => row.service.group],
     [t('Instances'), (row) => count(row.instances), 'number'],
     [t('Healthy'), (row) => count(row.healthyBefore), 'number'],
-    [t('Afterwards'), (row) => count(row.healthyAfter), 'number'],
+    [t('Healthy afterwards'), (row) => count(row.healthyAfter), 'number'],
     [t('Affected consumers'), (row) => callers(row).filter(Boolean).join(', ')],
     [t('Problem'), (row) => note(row) && html`<span class="bad">${note(row)}</span>`],
   ]} />${effect.total > rows.length && html`<p class="soft">${t('and {0} more', count(effect.total - rows.length))}</p>`}
-  ${effect.similar?.map((name) => html`<p class="bad">${t('Not selected: {0}, which differs only in case or blanks.', JSON.stringify(name))}</p>`)}
+  ${effect.similar?.map((name) => html`<p class="bad">${t('{0} is not selected. Its name differs only in case or spaces.', JSON.stringify(name))}</p>`)}
   ${lostWarning(effect) && html`<p class="bad">${lostWarning(effect)}</p>`}
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
 }
@@ -62,7 +64,7 @@ function Preview({ request, name, effect: first, onDrained }) {
   const harmed = services.filter((each) => each.needsForce && each.loss !== 'LOSS_ALL');
   const warnings = [
     emptied.length && t('No healthy instance will be left in: {0}', namesOf(emptied)),
-    harmed.length && t('Some consumers will get unhealthy instances, or none, of: {0}', namesOf(harmed)),
+    harmed.length && t('Some consumers of these services will get unhealthy instances or none: {0}', namesOf(harmed)),
   ].filter(Boolean);
   const question = html`<strong>${name}</strong><br />${t('Instances to drain: {0}. Affected services: {1}.', count(effect.instances), count(effect.total))}
     ${request.hold && html`<br />${t('Hold: also drain instances that register later')}`}
@@ -85,6 +87,9 @@ function Preview({ request, name, effect: first, onDrained }) {
 /** A drain is always rehearsed first. */
 function Rehearsal({ onDrained }) {
   const [shown, setShown] = useState(null);
+  const [kind, setKind] = useState('ip');
+  const [typed, setTyped] = useState(null);
+  const suggestions = useDrainTargets(kind, typed);
   const edits = useRef(0);
   // The button must never drain something other than what the form shows.
   const forget = () => {
@@ -103,8 +108,10 @@ function Rehearsal({ onDrained }) {
   };
   return html`<section class="card spaced"><h2>${t('Drain a host, zone or application')}</h2>
     <div onInput=${forget}><${Form} submit=${rehearse} button=${t('Dry run')}>
-      <label>${t('Kind')}<select name="by">${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
-      <label>${t('Value')}<input name="value" maxlength="128" required /></label>
+      <label>${t('Drain by')}<select name="by" onChange=${({ target }) => setKind(target.value)}>${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
+      <label>${kinds[kind]}<input name="value" maxlength="128" required list="drain-targets" autocomplete="off"
+        onFocus=${({ target }) => setTyped(target.value)} onInput=${({ target }) => setTyped(target.value)} /></label>
+      <datalist id="drain-targets">${suggestions.map((each) => html`<option key=${each} value=${each} />`)}</datalist>
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
       <label>${t('Reason')}<input name="reason" maxlength="256" /></label>
       <label class="inline"><input name="hold" type="checkbox" /> ${t('Hold: also drain instances that register later')}</label>
@@ -165,12 +172,12 @@ export function Deployments() {
         ${ended.remaining.map((each) => html`<p class="warn"><${ServiceLink} service=${each.service} />: ${each.problem}</p>`)}`}
       ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
         [t('Kind'), (row) => kinds[row.by] ?? t('Instance')],
-        [t('Value'), (row) => row.value],
+        [t('Name'), (row) => row.value],
         [t('Namespace'), (row) => (row.scope?.namespace ?? '*').replace('*', t('all'))],
         [t('Group'), (row) => row.scope?.group ?? t('all')],
         [t('Instances'), (row) => (isWider(row) ? t('{0} in {1}', count(row.instances), namespace()) : count(row.instances)), 'number'],
-        [t('Ends'), (row) => (row.details.hold ? t('only by undrain') : t('when its instances are gone'))],
-        [t('Author'), (row) => row.details.author],
+        [t('Ends'), (row) => (row.details.hold ? t('when you undrain it') : t('when its instances are gone'))],
+        [t('Author'), (row) => userName(row.details.author)],
         [t('Time'), (row) => row.details.sinceMs && clock(row.details.sinceMs), '', (row) => number(row.details.sinceMs)],
         [t('Reason'), (row) => row.details.reason],
         ['', (row) => isWider(row) ? html`<${WiderDrain} />` : html`<${Action} label=${t('Undrain {0}', row.name)} run=${undrain(row)} namespace=${row.scope?.namespace ?? ''}

@@ -8,21 +8,56 @@ import { count, t } from './text.js';
 
 /** @typedef {import('./graph-nodes.js').GraphNode} GraphNode */
 
-const symbols = { good: '●', warn: '▲', bad: '✕', soft: '○' };
+const symbols = { good: '✓', warn: '▲', bad: '✕', soft: '○' };
 
 /** The key of the node whose link was followed. It keeps the focus as the centre of the next graph. */
 let followed = '';
 
-/** @param {{node: GraphNode, box: import('./graph-layout.js').Box}} props */
-function Card({ node, box: { x, y, width } }) {
+/** @param {{node: GraphNode, onFocus?: () => void}} props */
+export function NodeLink({ node, onFocus }) {
   const text = [node.name, node.place, node.state, node.isInferred && t('matched by address')];
-  return html`<foreignObject x=${x} y=${y} width=${width} height=${NODE_HEIGHT}>
-    <a class="graph-node" data-kind=${node.kind} href=${node.link} tabindex=${node.link ? 0 : -1}
-        title=${text.filter(Boolean).join(', ')} onClick=${() => { followed = node.key; }}>
-      <strong><bdi>${node.name}</bdi></strong>
-      <small><span class=${node.kind}><span aria-hidden="true">${symbols[node.kind]}</span> ${node.state}</span>
-        ${node.place && ` · ${node.place}`}</small>
-    </a></foreignObject>`;
+  return html`<a class="graph-node" data-kind=${node.kind} href=${node.link} tabindex=${node.link ? 0 : -1}
+      title=${text.filter(Boolean).join(', ')} onFocus=${onFocus} onClick=${() => { followed = node.key; }}>
+    <strong><bdi>${node.name}</bdi></strong>
+    <small><span class=${node.kind}><span aria-hidden="true">${symbols[node.kind]}</span> ${node.state}</span>
+      ${node.place && ` · ${node.place}`}</small>
+  </a>`;
+}
+
+/** @param {{node: GraphNode, box: import('./graph-layout.js').Box, onFocus?: () => void}} props */
+export const Card = ({ box: { x, y, width }, ...link }) => html`
+  <foreignObject x=${x} y=${y} width=${width} height=${NODE_HEIGHT}><${NodeLink} ...${link} /></foreignObject>`;
+
+export const Arrow = () => html`<marker id="graph-arrow" markerUnits="userSpaceOnUse" markerWidth="10"
+  markerHeight="10" refX="9" refY="5" orient="auto-start-reverse"><path d="M0,0 L10,5 L0,10 Z" /></marker>`;
+
+/**
+ * Why edges may be missing.
+ * @param {{graph: import('./graph-nodes.js').Graph}} props
+ */
+export function Gaps({ graph: { silentMembers, starting, migrating, ambiguous, truncated } }) {
+  return [
+    silentMembers && t('Subscriptions on {0} are missing: no response.', silentMembers.join(', ')),
+    starting && t('A server has just started. Some subscribers may not have reconnected yet.'),
+    migrating && t('A migration is running. Subscribers at the source registry are missing.'),
+    ambiguous && t('Dependencies may be missing: clients without an application name share an address.'),
+    truncated && t('There are too many connected services. Some are neither shown nor counted.'),
+  ].filter(Boolean).map((text) => html`<div class="notice" role="status" key=${text}>${text}</div>`);
+}
+
+/** @param {{current: HTMLElement}} element @returns {number} */
+export function useWidth(element) {
+  const [width, setWidth] = useState(300);
+  useLayoutEffect(() => {
+    const frame = element.current;
+    const measure = () => frame.clientWidth && setWidth(frame.clientWidth);
+    // The height follows the width, and must not change while the observer runs.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(frame);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return width;
 }
 
 /**
@@ -64,19 +99,12 @@ function moveFocus(event) {
 /** @param {{centre: GraphNode, subscribers: GraphNode[], dependencies: GraphNode[]}} props */
 export function Drawing({ centre, subscribers, dependencies }) {
   const element = useRef();
-  const [width, setWidth] = useState(300);
+  const width = useWidth(element);
   const [turned, turn] = useState({});
   const centreLink = () => element.current.querySelector('.graph-centre a');
   useLayoutEffect(() => {
-    const frame = element.current;
-    const measure = () => frame.clientWidth && setWidth(frame.clientWidth);
-    // The height follows the width, and must not change while the observer runs.
-    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
-    observer.observe(frame);
-    measure();
     if (followed === centre.key) centreLink().focus({ preventScroll: true });
     followed = '';
-    return () => observer.disconnect();
   }, []);
   // A node loses the focus when a change of health moves it.
   const focused = element.current?.contains(document.activeElement) && document.activeElement;
@@ -104,8 +132,7 @@ export function Drawing({ centre, subscribers, dependencies }) {
   };
   return html`<div class="graph-drawing" ref=${element} onKeyDown=${moveFocus}>
     <svg width="100%" height=${layout.height} role="group" aria-label=${t('Dependencies of {0}', centre.name)}>
-      <marker id="graph-arrow" markerUnits="userSpaceOnUse" markerWidth="10" markerHeight="10" refX="9" refY="5"
-        orient="auto"><path d="M0,0 L10,5 L0,10 Z" /></marker>
+      <${Arrow} />
       ${column(0, t('Subscribers'), () => centre.losesInstances)}
       <g class="graph-centre"><${Card} node=${centre} box=${layout.centre} /></g>
       ${column(1, t('Subscribes to'), (node) => node.losesInstances)}

@@ -92,7 +92,7 @@ export function nodesOf({ node, subscribers = [], consumers = [], dependencies =
     name: consumer.app ?? consumer.host ?? '',
     place: consumer.namespace === node.service.namespace ? '' : consumer.namespace,
     kind: 'soft',
-    state: t('consumer, no known service'),
+    state: t('consumer without a known service'),
   });
   /** @param {Neighbour[]} all */
   const side = (all) => all.map(ofService).sort((a, b) => Number(!a.losesInstances) - Number(!b.losesInstances));

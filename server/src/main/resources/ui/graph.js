@@ -1,17 +1,18 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The dependency graph of one service, and the page that starts from a list of services.
+// The dependency graph of one service, and the page that opens on the map of all.
 import { html, useEffect, useMemo, useState } from './preact.js';
 import { onEvent, useCall } from './api.js';
 import { Effect } from './deployments.js';
-import { Drawing } from './graph-drawing.js';
-import { graphHref, health, keyOf, nodesOf } from './graph-nodes.js';
+import { Drawing, Gaps } from './graph-drawing.js';
+import { ServiceMap } from './graph-map.js';
+import { keyOf, nodesOf } from './graph-nodes.js';
 import { load } from './libraries.js';
 import { compare, sortKey } from './order.js';
-import { Badge, Failure, may, mayEverywhere, Scope, Table, useFilter } from './parts.js';
+import { Failure, may, mayEverywhere, Scope } from './parts.js';
 import { href, namespace, parameters, serviceHref } from './route.js';
-import { count, t } from './text.js';
+import { t } from './text.js';
 
 /** @typedef {import('./graph-nodes.js').Graph} Graph */
 /** @typedef {Event & {target: HTMLInputElement}} FieldEvent */
@@ -19,8 +20,6 @@ import { count, t } from './text.js';
 /** Subscriptions change without an event, and each call is work for all members. A tick is a second. */
 const GRAPH_TICKS = 3;
 const DRY_RUN_TICKS = 10;
-
-const CHOICES = 50;
 
 /** @type {(method: string, request: object | null, everyTicks: number) => ReturnType<typeof useCall>} */
 function useRefreshed(method, request, everyTicks) {
@@ -32,20 +31,6 @@ function useRefreshed(method, request, everyTicks) {
     });
   }, [state.reload]);
   return state;
-}
-
-/**
- * Why edges may be missing.
- * @param {{graph: Graph}} props
- */
-function Gaps({ graph: { silentMembers, starting, migrating, ambiguous, truncated } }) {
-  return [
-    silentMembers && t('Subscriptions on {0} are missing: no response.', silentMembers.join(', ')),
-    starting && t('A server has just started. Some subscribers may not have reconnected yet.'),
-    migrating && t('A migration is running. Subscribers at the source registry are missing.'),
-    ambiguous && t('Dependencies may be missing: clients without an application name share an address.'),
-    truncated && t('There are too many neighbours. Some are neither shown nor counted.'),
-  ].filter(Boolean).map((text) => html`<div class="notice" role="status" key=${text}>${text}</div>`);
 }
 
 /**
@@ -83,13 +68,13 @@ function Neighbourhood({ graph }) {
   /** @param {import('./graph-nodes.js').GraphNode} node */
   const matches = ({ name, place }) => `${name} ${place}`.toLowerCase().includes(filter.trim().toLowerCase());
   const legend = [
-    t('Arrow keys move between services, and Enter follows one.'),
+    t('Use the arrow keys to go to a service, and Enter to open it.'),
     [...subscribers, ...dependencies].some((each) => each.isInferred) && t('Dashed lines are matched by address.'),
     t('Consumers that only query, such as DNS clients, are not shown.'),
     !mayEverywhere('operate') && t('You see only what your permissions allow.'),
   ];
   return html`<div class="row">
-      <label>${t('Filter neighbours')}<input type="search" value=${filter}
+      <label>${t('Filter by name')}<input type="search" value=${filter}
         onInput=${(/** @type {FieldEvent} */ event) => setFilter(event.target.value)} /></label>
       ${scope && html`<${DrainChoice} targets=${targets} value=${drained} onChange=${setDrained} />`}
     </div>
@@ -115,36 +100,12 @@ export function ServiceGraph({ service }) {
     ${data && library.isLoaded && html`<${Neighbourhood} key=${keyOf(service)} graph=${data} />`}</section>`;
 }
 
-function ServiceChoice() {
-  const filter = useFilter();
-  const text = filter.get('search');
-  const { data, error } = useCall('Registry/Search', { text, namespace: namespace(), pageSize: CHOICES });
-  /** @type {{summary: import('./graph-nodes.js').Neighbour}[]} */
-  const found = data?.services ?? [];
-  const rows = found.map(({ summary }) => ({ ...summary.service, ...health(summary), key: keyOf(summary.service) }));
-  /** @type {[string, (row: typeof rows[0]) => unknown][]} */
-  const columns = [
-    [t('Service'), (row) => html`<a href=${graphHref(row)}>${row.name}</a>`],
-    [t('Group'), (row) => row.group],
-    [t('Namespace'), (row) => row.namespace],
-    [t('State'), (row) => html`<${Badge} kind=${row.kind}>${row.state}<//>`],
-  ];
-  return html`<section class="card graph">
-    <label>${t('Start from a service')}<input type="search" value=${text} maxlength="256"
-      placeholder=${t('name, IP, port, application or key=value')} onInput=${filter.set('search')} /></label>
-    <${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Services')} rows=${rows} columns=${columns} filter=${false}
-      paged=${data.more} empty=${t('There is no such service.')} />`}
-    ${data?.more && html`<p class="soft">${t('Search to find the other {0}.', count(data.total - rows.length))}</p>`}
-  </section>`;
-}
-
 export function GraphPage() {
   const name = namespace() && parameters().get('service');
-  if (!name) return html`<div class="head"><h1>${t('Dependencies')}</h1></div><${ServiceChoice} />`;
+  if (!name) return html`<div class="head"><h1>${t('Dependencies')}</h1></div><${ServiceMap} />`;
   const service = { namespace: namespace(), group: parameters().get('group') || 'DEFAULT_GROUP', name };
   return html`<div class="head"><h1>${t('Dependencies of {0}', name)}</h1>
       <span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}</span>
-      <a href=${href('graph')}>${t('Choose another service')}</a></div>
+      <a href=${href('graph')}>${t('Back to the map')}</a></div>
     <${ServiceGraph} service=${service} />`;
 }

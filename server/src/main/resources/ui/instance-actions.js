@@ -28,7 +28,7 @@ async function drain(service, row, minHealthy) {
   const request = { service, instance: row.instanceKey, minHealthy };
   const { propagation, ignoringEmptyList, migrating } = await call('Operator/Drain', request);
   const notes = [
-    !propagation.complete && t('Not complete yet. Subscribers behind: {0}.', propagation.behind ?? 0),
+    !propagation.complete && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
     propagation.problem,
     lostWarning(propagation),
     ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
@@ -42,7 +42,7 @@ async function drain(service, row, minHealthy) {
 export const actions = [
   {
     title: t('Drain'),
-    effect: t('Disables the instances and waits until every subscriber has the new list. Enable brings them back.'),
+    effect: t('Takes the instances out of traffic, and waits until every subscriber has the new list. To bring them back, choose Enable.'),
     appliesTo: () => true,
     run: (service, row, fields, minHealthy) => drain(service, row, minHealthy),
     stopsTraffic: true,

@@ -73,7 +73,7 @@ export function hunksOf(before, after) {
  * @param {string[]} lines
  * @param {Hunk[]} hunks
  */
-function patch(lines, hunks, start = 0, end = lines.length) {
+export function patch(lines, hunks, start = 0, end = lines.length) {
   const patched = hunks.flatMap((hunk, index) => lines.slice(hunks[index - 1]?.end ?? start, hunk.start)
     .concat(hunk.lines));
   return patched.concat(lines.slice(hunks.at(-1)?.end ?? start, end)).join('');

@@ -43,13 +43,13 @@ function Checked({ status: { source, check, readOnly }, act }) {
         column(t('Persistent instances'), 'persistentInstances'),
         column(t('Configurations'), 'configs'),
         column(t('Earlier versions'), 'versions'),
-        column(t('Gray releases'), 'grayVersions'),
+        column(t('Gray versions'), 'grayVersions'),
       ]} />
       <ul class="plain">${Object.entries(check.clients ?? {}).sort().map(([version, clients]) => html`<li>${version}: ${count(clients)}</li>`)}</ul></section>`}
-    <${Findings} caption=${t('Findings')} findings=${check.findings} empty=${t('Nothing would be different.')} />
+    <${Findings} caption=${t('Findings')} findings=${check.findings} empty=${t('The check found no differences.')} />
     ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${readOnly ? t('Start read-only migration') : t('Start migration')}>
       ${has('KIND_CONFLICT') && html`<label>${t('In a conflict, keep')}<select name="conflicts" required><option value=""></option>
-        <option value="CONFLICTS_THEIRS">${t('theirs')}</option><option value="CONFLICTS_OURS">${t('ours')}</option><option value="CONFLICTS_NEWEST">${t('the newest')}</option></select></label>`}
+        <option value="CONFLICTS_THEIRS">${t('the value of the source registry')}</option><option value="CONFLICTS_OURS">${t('the value here')}</option><option value="CONFLICTS_NEWEST">${t('the newer value')}</option></select></label>`}
       <label class="inline"><input type="checkbox" name="history" />${t('Copy earlier versions, too')}</label>
       ${source.startsWith('roster:') && html`<label class="inline"><input type="checkbox" name="reserve" />${t('Multi-datacenter failover')}</label>`}
     <//></section>`}`;
@@ -104,8 +104,8 @@ function Clients({ status, act }) {
   const sendService = ({ name, namespace, group }) => act('SendClients', { service: { name, namespace, group } });
   const slowly = t('Clients are redirected in batches. The cut-over stops if an instance does not re-register.');
   return html`<section class="card"><h2>${t('Clients')}</h2>
-    ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} clients to return to the source registry.', ...asked) : t('Asked {0} of {1} clients to cut over.', ...asked)}
-      ${number(sending.stayed) > 0 && ` ${t('{0} have stayed.', count(sending.stayed))}`}
+    ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} {1|client|clients} to return to the source registry.', ...asked) : t('Asked {0} of {1} {1|client|clients} to cut over.', ...asked)}
+      ${number(sending.stayed) > 0 && ` ${t('Not cut over: {0}.', count(sending.stayed))}`}
       ${number(sending.unable) > 0 && ` ${t('{0} more cannot be redirected.', count(sending.unable))}`}
       ${sending.problem && html` <span class="bad">${fromServer(sending.problem, sending.codedProblem)}</span>`}</p>`}
     ${status.expectedMs && html`<p>${t('Clients may cut over by themselves for another {0}.', duration(status.expectedMs))}</p>`}
@@ -127,12 +127,12 @@ function Running({ status, act }) {
   const tile = (value, text, kind) => html`<div class="tile"><strong class=${kind}>${value}</strong><span>${text}</span></div>`;
   const instances = (row) => number(row.instancesHere) + number(row.instancesThere);
   const clients = (value, whyUnknown, text) => (whyUnknown ? tile(t('unknown'), `${text}: ${whyUnknown}`, 'bad') : tile(count(value), text));
-  return html`${status.usageUnknown && html`<div class="notice" role="status">${t('What the clients there use is unknown: {0}', fromServer(status.usageUnknown, status.codedUsageUnknown))}</div>`}
+  return html`${status.usageUnknown && html`<div class="notice" role="status">${t('It is not known what the clients of the source registry use: {0}', fromServer(status.usageUnknown, status.codedUsageUnknown))}</div>`}
     <div class="tiles">
       ${status.equalMs === undefined ? tile(count(sum('differentServices', 'differentConfigs', 'waiting')), t('differ, or were not compared yet'), 'bad') : tile(duration(status.equalMs), t('without a difference'), 'good')}
-      ${clients(status.clientsThere, fromServer(status.clientsThereUnknown, status.codedClientsThereUnknown), t('clients there'))}
+      ${clients(status.clientsThere, fromServer(status.clientsThereUnknown, status.codedClientsThereUnknown), t('clients at the source registry'))}
       ${clients(status.clientsHere, fromServer(status.clientsHereUnknown, status.codedClientsHereUnknown), t('clients here'))}
-      ${tile(count(status.load?.requestsPerSecond), t('requests a second to {0}', status.source))}
+      ${tile(count(status.load?.requestsPerSecond), t('requests per second to {0}', status.source))}
     </div>
     <section class="card"><h2>${t('Namespaces')}</h2><${Table} caption=${t('Namespaces')} rows=${rows} empty=${t('Neither side has anything yet.')} columns=${[
       [t('Namespace'), (row) => row.id],

@@ -32,7 +32,7 @@ export function NamespaceSelector({ onSelect }) {
     </select>
     ${isTyping && html`<${Dialog} title=${t('Another namespace…')} onClose=${() => setTyping(false)}>
       <${Form} submit=${(/** @type {{id: string}} */ { id }) => choose(id.trim())} button=${t('Show')}>
-        <label>${t('Id')}<input name="id" required autofocus /></label>
+        <label>${t('ID')}<input name="id" required autofocus /></label>
       <//>
     <//>`}`;
 }

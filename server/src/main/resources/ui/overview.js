@@ -17,7 +17,7 @@ function Notices({ server }) {
   const grace = number(server.startupGraceMs);
   return html`
     ${grace > 0 && html`<div class="notice" role="status"><span>${t('Startup grace: missing instances stay listed. It ends in {0} if no more clients connect.', duration(grace))}</span>
-      <${Action} namespace=${null} question=${t('Instances whose applications have not returned yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
+      <${Action} namespace=${null} question=${t('The instances of clients that have not reconnected yet are removed.')} run=${() => call('Operator/EndStartupGrace')}>${t('End startup grace')}<//></div>`}
     ${server.plainTextClients && html`<div class="notice" role="status">${t('These hosts still use plain text: {0}', server.plainTextClients.join(', '))}</div>`}`;
 }
 
@@ -32,7 +32,7 @@ function Plots({ samples = [], sinceMs, untilMs, stepMs }) {
     ${plot(t('Healthy instances'), (sample) => number(sample.healthyInstances))}
     ${plot(t('Unhealthy instances'), (sample) => number(sample.unhealthyInstances))}
     ${plot(t('Clients'), (sample) => ('clients' in sample ? number(sample.clients) : null))}
-    ${plot(t('Changed lists per second'), (sample) => number(sample.changedListsPerSecond))}
+    ${plot(t('Instance list changes per second'), (sample) => number(sample.changedListsPerSecond))}
   </div>`;
 }
 
@@ -47,18 +47,20 @@ function LastHour() {
 
 function Totals({ server }) {
   const everywhere = (path, query) => href(path, { ...query, namespace: '' });
+  const unhealthy = number(server.listedInstances) - number(server.healthyInstances);
+  const rejected = number(server.rejectedStreams) + number(server.rejectedConnections);
   const totals = [
-    ...(access.cluster ? [[t('members answering'), server.servers, href('cluster')]] : []),
-    [t('services'), server.services, everywhere('services')],
-    [t('healthy instances'), server.healthyInstances],
-    [t('unhealthy instances'), number(server.listedInstances) - number(server.healthyInstances), everywhere('services', { problems: 'yes' })],
-    [t('suspended evictions'), server.heldRemovals, everywhere('held')],
-    [t('clients'), server.clients, everywhere('clients')],
-    [t('subscriptions'), server.subscriptions],
-    [t('connections'), server.connections],
-    [t('rejected commands'), server.rejectedCommands],
-    [t('rejected connections'), number(server.rejectedStreams) + number(server.rejectedConnections)],
-    [t('slow consumers disconnected'), server.slowConsumers],
+    ...(access.cluster ? [[t('{0|member|members} responding', server.servers), server.servers, href('cluster')]] : []),
+    [t('{0|service|services}', server.services), server.services, everywhere('services')],
+    [t('{0|healthy instance|healthy instances}', server.healthyInstances), server.healthyInstances],
+    [t('{0|unhealthy instance|unhealthy instances}', unhealthy), unhealthy, everywhere('services', { problems: 'yes' })],
+    [t('{0|suspended eviction|suspended evictions}', server.heldRemovals), server.heldRemovals, everywhere('held')],
+    [t('{0|client|clients}', server.clients), server.clients, everywhere('clients')],
+    [t('{0|subscription|subscriptions}', server.subscriptions), server.subscriptions],
+    [t('{0|connection|connections}', server.connections), server.connections],
+    [t('{0|rejected command|rejected commands}', server.rejectedCommands), server.rejectedCommands],
+    [t('{0|rejected connection|rejected connections}', rejected), rejected],
+    [t('{0|slow consumer disconnected|slow consumers disconnected}', server.slowConsumers), server.slowConsumers],
   ];
   return html`<section class="card overview">
     <div class="head"><h2>${t('Totals')}</h2><${Scope} namespace=${null} /></div>

@@ -49,4 +49,4 @@ export function usePoll(load, pauseMs) {
  * @param {{silentMembers?: string[]}} [data]
  */
 export const silence = (data) => data?.silentMembers
-  && { message: t('Incomplete: no answer from {0} (down or busy).', data.silentMembers.join(', ')) };
+  && { message: t('Incomplete: no response from {0} (down or busy).', data.silentMembers.join(', ')) };

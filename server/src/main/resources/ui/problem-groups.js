@@ -4,6 +4,7 @@
 // Turns responses into the groups of the overview's list of problems.
 import { address, mayEverywhere } from './parts.js';
 import { configHref, href, namespace, serviceHref } from './route.js';
+import { userName } from './stored-text.js';
 import { count, duration, number, t } from './text.js';
 
 /**
@@ -28,7 +29,7 @@ import { count, duration, number, t } from './text.js';
 export const joined = (...parts) => parts.filter(Boolean).join(' · ');
 
 /** @param {string} [author] */
-export const by = (author) => author && t('by {0}', author);
+export const by = (author) => author && t('by {0}', userName(author));
 
 /**
  * The namespace and the group, unless they go without saying.
@@ -65,13 +66,13 @@ const rejected = ({ config, failing }) =>
 
 /** @type {Record<string, string>} */
 export const memberProblems = {
-  KIND_RAFT_SNAPSHOT: t('The Raft snapshot fails'),
-  KIND_REGISTRY_SNAPSHOT: t('The registry snapshot fails'),
+  KIND_RAFT_SNAPSHOT: t('Raft snapshots are failing'),
+  KIND_REGISTRY_SNAPSHOT: t('Registry snapshots are failing'),
   KIND_LOG_NOT_APPLIED: t('The Raft log is not applied'),
-  KIND_AUDIT_LOG: t('The audit log fails'),
+  KIND_AUDIT_LOG: t('The audit log is failing'),
   KIND_SECRETS: t('A secret cannot be decrypted'),
   KIND_FILE_RELOAD: t('A changed file was rejected'),
-  KIND_IDENTITY_PROVIDER: t('An identity provider fails'),
+  KIND_IDENTITY_PROVIDER: t('An identity provider is failing'),
   KIND_CLOCK: t('The clock has jumped'),
   KIND_MEMBER_LIST: t('The member list differs'),
 };
@@ -106,7 +107,7 @@ function drainRow({ selector, instances, parts = [], details }) {
 const rolloutRows = ({ rollouts = [] } = {}) => rollouts
   .filter(({ key }) => !namespace() || key.namespace === namespace())
   .map(({ key, percent, reached, programs, paused }) => configRow(key, joined(paused && t('paused'),
-    t('at {0} %, {1} of {2} listeners', number(percent), count(reached), count(programs)))));
+    t('at {0} %, {1} of {2} {2|listener|listeners}', number(percent), count(reached), count(programs)))));
 
 /**
  * The groups that have rows, the worst first. Those without a kind are no problems.

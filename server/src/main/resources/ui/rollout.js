@@ -23,17 +23,21 @@ const exclusion = (typed) => (typed.startsWith('user:') ? { user: typed.slice('u
 
 const reasonOf = ({ reason = '', codedReason }) => fromServer(reason, codedReason);
 
-const progress = (rollout) => t('{0} %: {1} of {2} applications have it, healthy for {3} of {4}.',
+const progress = (rollout) => t('Step {0} %: {1} of {2} {2|listener|listeners} reached, healthy for {3} of the required {4}.',
   number(rollout.percent), count(rollout.reached), count(rollout.programs), duration(rollout.healthyMs), duration(rollout.stepMs));
 
-const reports = ({ reached, applied, needsRestart }) => (number(needsRestart)
-  ? t('{0} applied, {1} delivered, {2} need a restart.',
-    count(applied), count(number(reached) - number(applied) - number(needsRestart)), count(needsRestart))
-  : t('{0} applied, {1} delivered.', count(applied), count(number(reached) - number(applied))));
+function reports({ reached, applied, needsRestart }) {
+  const received = number(reached) - number(applied) - number(needsRestart);
+  return [
+    t('Applied: {0}.', count(applied)),
+    received > 0 && t('Received, but not reported as applied: {0}.', count(received)),
+    number(needsRestart) > 0 && t('Waiting for a restart: {0}.', count(needsRestart)),
+  ].filter(Boolean).join(' ');
+}
 
 /** The fields that startRollout reads. */
 export const RolloutFields = () => html`
-  <p class="soft">${t('In each step, the applications must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
+  <p class="soft">${t('Each step gives the change to a share of the listeners, which must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
   <div class="row">
     <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
     <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, user:NAME" /></label></div>
@@ -88,7 +92,7 @@ function Clients({ rollout, change }) {
     [t('User'), (row) => row.user],
     [t('Namespace'), (row) => row.namespace],
     [t('State'), (row) => html`${row.state} ${row.detail && html`<span class="meta">${fromServer(row.detail, row.codedDetail)}</span>`}`],
-    ['', (row) => row.isChosen && html`<${Action} question=${t('This client returns to the main version and is no longer judged.')}
+    ['', (row) => row.isChosen && html`<${Action} question=${t('This client returns to the stable version, and its health no longer affects the rollout.')}
       run=${change('ExcludeFromRollout', { exclusion: { client: row.id } })}>${t('Exclude')}<//>`, 'actions'],
   ]} />`;
 }
@@ -102,13 +106,13 @@ export function Rollout({ config, data, reload }) {
   const isRunning = data.state === 'STATE_RUNNING';
   const isFinished = data.state === 'STATE_FINISHED';
   const outcome = isFinished ? t('Published for all; {0}.', reason) : t('Rolled back: {0}.', reason);
-  const promotion = html`${t('All applications get this content at once.')}
+  const promotion = html`${t('All listeners get this content at once.')}
     <${NewerAncestor} config=${config} /><${Changes} config=${config} />`;
   return html`<section class="card config-stack rollout">
     <div class="head"><h2>${t('Canary rollout')} ${!isRunning && html`<small class="soft mono">${data.steps}</small>`}</h2>
       ${isRunning && html`<div class="row">
         <${Action} run=${change(data.paused ? 'ResumeRollout' : 'PauseRollout')}>${data.paused ? t('Resume') : t('Pause')}<//>
-        <${Action} question=${t('These applications return to the main version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
+        <${Action} question=${t('These listeners return to the stable version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
         <${Action} question=${promotion} run=${change('EndRollout', { finish: true })}>${t('Publish for all')}<//></div>`}</div>
     ${isRunning && html`<${NewerAncestor} config=${config} /><${Steps} rollout=${data} />
       <p>${progress(data)} ${reports(data)} ${reason}</p>

@@ -28,8 +28,8 @@ export function HeldRemovals() {
       [t('Group'), (row) => row.service.group],
       [t('Suspended'), (row) => count(row.held), 'number'],
       [t('Alive'), (row) => count(row.alive), 'number'],
-      [t('Instances recently'), (row) => count(row.expected), 'number'],
-      ['', (row) => html`<${Action} namespace=${row.service.namespace} question=${`${row.service.name}: ${t('Consumers lose {0} instances at once.', count(row.held))}`} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
+      [t('Instances before the loss'), (row) => count(row.expected), 'number'],
+      ['', (row) => html`<${Action} namespace=${row.service.namespace} question=${`${row.service.name}: ${t('Consumers lose {0} {0|instance|instances} at once.', count(row.held))}`} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
         ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('Network partition: keep')}<//>`, 'actions'],
     ]} />`}</section>`;
 }
@@ -65,7 +65,7 @@ export function Namespaces() {
   const rows = (data?.namespaces ?? []).map((each) => ({ ...each, key: each.id }));
   return html`<div class="head"><h1>${t('Namespaces')}</h1><${Scope} namespace=${null} /></div><section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Namespaces')} rows=${rows} empty="" columns=${[
-      [t('Id'), (row) => html`<a href=${href('services', { namespace: row.id })}>${row.id}</a>`],
+      [t('ID'), (row) => html`<a href=${href('services', { namespace: row.id })}>${row.id}</a>`],
       [t('Name'), (row) => row.name],
       [t('Description'), (row) => row.description],
       [t('Inherits from'), (row) => row.parent],
@@ -74,16 +74,16 @@ export function Namespaces() {
     ${deleting && html`<${DeleteNamespace} id=${deleting} remove=${change('Operator/DeleteNamespace', { id: deleting })} onClose=${() => setDeleting(null)} />`}</section>
     <section class="card"><h2>${t('Create or change a namespace')}</h2>
     <${Form} submit=${({ parent, ...namespace }) => change('Operator/SetNamespace', { namespace: parent === 'keep it' ? namespace : { ...namespace, parent } })()} button=${t('Save')}>
-      <label>${t('Id')}<input name="id" required maxlength="64" /></label>
+      <label>${t('ID')}<input name="id" required maxlength="64" /></label>
       <label>${t('Name')}<input name="name" /></label>
       <label>${t('Description')}<input name="description" /></label>
-      <label>${t('Inherits from')}<select name="parent"><option value="keep it">${t('as before')}</option><option value="">${t('no parent')}</option>
+      <label>${t('Inherits from')}<select name="parent"><option value="keep it">${t('no change')}</option><option value="">${t('no parent')}</option>
         ${rows.map((row) => html`<option value=${row.id}>${row.id}</option>`)}</select></label>
     <//></section>`;
 }
 
 const memberStates = {
-  STATE_SELF: t('this server'), STATE_CONNECTED: t('connected'), STATE_COPYING: t('is being copied'), STATE_LOST: t('lost'),
+  STATE_SELF: t('this server'), STATE_CONNECTED: t('connected'), STATE_COPYING: t('synchronizing'), STATE_LOST: t('lost'),
 };
 
 /** What the members report about themselves. The overview links here. */
@@ -118,12 +118,12 @@ export function Cluster() {
       [t('Replication lag'), (row) => duration(row.lagMs), 'number'],
       [t('Repairs'), (row) => count(row.repairs), 'number'],
       [t('Different settings'), (row) => (row.differentSettings ?? []).join(', ')],
-      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} namespace=${null} label=${`${t('Remove its instances')}: ${row.name}`} question=${t('Applications that are still failing over to other servers leave the lists until they reconnect. Do this only if they are down, too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
+      ['', (row) => row.state === 'STATE_LOST' && html`<${Action} namespace=${null} label=${`${t('Remove its instances')}: ${row.name}`} question=${t('The instances of clients that have not yet reconnected to another server are removed until they do. Do this only if those clients are down too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
     ]} />`}
     ${data?.changeable && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>
       <label>${t('Address of its cluster port')}<input name="member" placeholder="host:7848" required /></label><//>`}</section>
     ${data && html`<section class="card"><h2>${t('Raft log')}</h2><dl>
-      <dt>${t('Leader')}</dt><dd>${log.leader ? (rows.length ? log.leader : t('this server')) : log.term || log.problem ? t('no leader') : t('starts with the first change')}</dd>
+      <dt>${t('Leader')}</dt><dd>${log.leader ? (rows.length ? log.leader : t('this server')) : log.term || log.problem ? t('no leader') : t('elected at the first change')}</dd>
       <dt>${t('Last entry')}</dt><dd>${rows.length ? t('{0} committed by a quorum, {1} applied on this server', count(log.committed), count(log.applied)) : count(log.committed)}</dd>
       ${log.problem && html`<dt>${t('Problem')}</dt><dd class="bad">${log.problem}</dd>`}
     </dl></section>`}`;
@@ -140,7 +140,7 @@ export function Settings() {
         <dt>${t('Names that clients listen to')}</dt><dd>${bytes(data.listeningBytes)} (max-held-bytes / 2: ${bytes(data.limits?.['max-held-bytes'] / 2)})</dd>
         <dt>${t('Unread responses')}</dt><dd>${bytes(data.unreadBytes)} (max-unread-bytes: ${bytes(data.limits?.['max-unread-bytes'])})</dd>
         <dt>${t('Incomplete messages')}</dt><dd>${bytes(data.partialMessageBytes)}</dd></dl></section>
-      ${principals.length > 0 && html`<section class="card"><h2>${t('Used by')}</h2><${Table} caption=${t('Used by')} rows=${principals} empty="" columns=${[
+      ${principals.length > 0 && html`<section class="card"><h2>${t('Usage by user or token')}</h2><${Table} caption=${t('Usage by user or token')} rows=${principals} empty="" columns=${[
         [t('User or token'), (row) => row.name],
         [t('Clients'), (row) => count(row.clients), 'number'],
         [t('Instances'), (row) => count(row.instances), 'number'],

@@ -56,7 +56,7 @@ function EarlierList({ service }) {
   };
   return html`<${Form} submit=${submit} button=${t('Show')}><label>${t('The list at an earlier time')}
       <input name="time" type="datetime-local" step="1" required /></label><//>
-    ${list && html`<p role="status">${t('{0} instances at {1}:', count(list.instances.length), clock(list.atMs))}
+    ${list && html`<p role="status">${t('{0} {0|instance|instances} at {1}:', count(list.instances.length), clock(list.atMs))}
       ${' '}<span class="mono">${list.instances.map(address).join('  ')}</span></p>`}`;
 }
 

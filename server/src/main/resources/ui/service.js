@@ -6,12 +6,12 @@ import { html } from './preact.js';
 import { useCall } from './api.js';
 import { Consumers } from './consumers.js';
 import { ServiceGraph } from './graph.js';
+import { disabledBadge, healthBadge, healthBar, useDisabled } from './health.js';
 import { Instances, ReadOnlyInstances } from './instances.js';
 import { Failure, may } from './parts.js';
 import { href } from './route.js';
 import { Changes } from './service-changes.js';
 import { ServiceSettings } from './service-settings.js';
-import { healthBadge } from './services.js';
 import { Tabs } from './tabs.js';
 import { count, t } from './text.js';
 
@@ -29,6 +29,9 @@ export function Service({ service }) {
   const isMissing = error?.code === 'not_found';
   const summary = isMissing ? undefined : data;
   const isOperator = may('operate', service);
+  const { namespace, group, name } = service;
+  const search = { namespace, group, text: name?.split(/\s/)[0].slice(0, 256), pageSize: 1000 };
+  const disabled = useDisabled(isOperator && summary ? search : null)(service);
   const of = (Content) => () => html`<${Content} service=${service} />`;
   const settings = () => (summary
     ? html`<${ServiceSettings} summary=${summary} reload=${reload} />`
@@ -41,9 +44,9 @@ export function Service({ service }) {
     isOperator && ['settings', t('Settings'), settings],
   ];
   return html`<div class="head">
-      <div class="service-title"><h1>${service.name}</h1>${summary && html`${healthBadge(summary)}
-        <span>${t('{0} of {1} enabled instances healthy', count(summary.healthyInstances), count(summary.instances))}
-        </span>`}</div>
+      <div class="service-title"><h1>${service.name}</h1>${summary && html`${healthBadge(summary)}${disabledBadge(disabled)}
+        <span>${t('{0} of {1} enabled {1|instance|instances} healthy', count(summary.healthyInstances), count(summary.instances))}
+          ${healthBar(summary, disabled)}</span>`}</div>
       <span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}
         ${summary && ` · ${t('Revision')}\u00a0${count(summary.revision)}`}</span></div>
     <${Failure} error=${!isMissing && error} />

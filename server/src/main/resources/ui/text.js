@@ -19,9 +19,12 @@ export function setLanguage(next) {
   location.reload();
 }
 
-const fill = (template, values) => template.replace(/\{(\d)\}/g, (whole, index) => values[index] ?? whole);
+const fill = (template, values) => template.replace(/\{(\d)(?:\|([^|}]*)\|([^}]*))?\}/g, (whole, index, one, other) => {
+  if (one === undefined) return values[index] ?? whole;
+  return String(values[index]) === '1' ? one : other;
+});
 
-/** The text in the user's language; {0}, {1} ... are replaced by the values. */
+/** The text in the user's language; {0}, {1} ... are replaced by the values, and {0|service|services} by the form for that number. */
 export const t = (text, ...values) => fill(chinese[text] ?? text, values);
 
 /** The translation of a CodedText, or null if one of its codes is unknown. */

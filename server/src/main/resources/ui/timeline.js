@@ -8,7 +8,8 @@ import { Badge, Failure, mayEverywhere } from './parts.js';
 import { silence, usePoll } from './poll.js';
 import { by, configRow, joined, serviceRow } from './problem-groups.js';
 import { Subject } from './problems.js';
-import { href, namespace, serviceHref } from './route.js';
+import { configHref, href, namespace, serviceHref } from './route.js';
+import { ANONYMOUS, detailText, reasonText, targetText } from './stored-text.js';
 import { auditName, clock, count, duration, fromServer, number, t } from './text.js';
 
 /**
@@ -45,15 +46,17 @@ function effectOf({ revision, gray, removed }) {
 }
 
 /** @type {(version: Version) => Row} */
-const versionRow = (version) =>
-  configRow(version.key, joined(effectOf(version), by(version.author), version.message), 'history');
+const versionRow = (version) => ({
+  ...configRow(version.key, joined(effectOf(version), by(version.author), reasonText(version))),
+  link: configHref(version.key, { tab: 'history', revision: version.revision }),
+});
 
 /** @type {(operation: Operation) => Row} */
 const actionRow = ({ caller, action, target = '', detail, outcome, codedOutcome }) => ({
   name: auditName(action),
   link: href('audit', { search: `${action} ${target}` }),
-  detail: joined(target, detail, caller !== 'anybody' && by(caller),
-    outcome !== 'OK' && t('outcome: {0}', fromServer(outcome, codedOutcome))),
+  detail: joined(targetText({ action, target }), detailText({ action, detail }), !ANONYMOUS.includes(caller) && by(caller),
+    outcome !== 'OK' && t('outcome: {0}', fromServer(auditName(outcome), codedOutcome))),
 });
 
 /** @param {TimelineEvent} event */
