@@ -47,7 +47,8 @@ async function useConsole(page, base, name) {
   // Only a live event can show the second instance.
   const register = (ip) => direct('POST', `ns/instance?serviceName=${name}&ip=${ip}&port=80&ephemeral=false`);
   await register('127.0.0.7');
-  await page.goto(`${base}/ui/#/service/public/DEFAULT_GROUP/${name}`);
+  await page.getByLabel('Quick find').fill(name);
+  await page.getByRole('option', { name: `Service ${name} public` }).click();
   await see('127.0.0.7:80');
   await register('127.0.0.8');
   await see('127.0.0.8:80');

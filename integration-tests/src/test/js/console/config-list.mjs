@@ -6,24 +6,8 @@ import assert from 'node:assert/strict';
 import {
   base, checkAccessibility, click, folder, open, page, see, selectNamespace, shot,
 } from './browser.mjs';
+import { api, authorization, get, logIn, put } from './secured.mjs';
 
-const authorization = `Basic ${btoa(`operator:${process.env.PASSWORD}`)}`;
-async function logIn(user) {
-  await page.getByLabel('User', { exact: true }).fill(user);
-  await page.getByLabel('Password', { exact: true }).fill(process.env.PASSWORD);
-  await click('Log in');
-  await page.getByLabel('Selected namespace').waitFor();
-}
-async function api(method, request) {
-  const response = await fetch(`${base}/roster.v1.${method}`, {
-    method: 'POST', headers: { authorization, 'Content-Type': 'application/json' }, body: JSON.stringify(request),
-  });
-  assert.ok(response.ok, await response.clone().text());
-  return response.json();
-}
-const put = (namespace, dataId, content, more) =>
-  api('Config/Publish', { key: { namespace, dataId }, content, ...more });
-const get = (namespace, dataId) => api('Config/Get', { key: { namespace, dataId }, stable: true });
 const roll = (namespace, dataId) =>
   api('Config/StartRollout', { publish: { key: { namespace, dataId }, content: 'b' } });
 const dialog = page.getByRole('dialog');

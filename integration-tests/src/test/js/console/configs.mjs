@@ -38,10 +38,10 @@ async function loseRace(button, content) {
 
 async function chooseGray() {
   await click('Publish');
-  await page.getByLabel('Gray release to selected clients').check();
-  await page.getByLabel('Gray release name').fill('trial');
+  await page.getByLabel('Gray version for selected clients').check();
+  await page.getByLabel('Gray version name').fill('trial');
   await page.getByLabel('Value', { exact: true }).fill('100');
-  await see('It reaches 0 of 0 applications that listen now.');
+  await see('It reaches 0 of 0 listeners.');
 }
 
 await open('config/public/DEFAULT_GROUP/shop.yaml');
@@ -114,16 +114,16 @@ await inEditor('db: old');
 
 await setContent(page, 'limit: 9');
 await chooseGray();
-await loseRace('Publish for them', 'limit: 8');
+await loseRace('Publish the gray version', 'limit: 8');
 await confirm('Keep only mine', 'Keep only mine');
 await chooseGray();
-await click('Publish for them');
-await tab('Gray releases');
+await click('Publish the gray version');
+await tab('Gray versions');
 await see('100 % of all clients');
 assert.equal(await read('shop.yaml'), 'limit: 9');
 await confirm('Publish trial for all', 'Publish for all');
 await closed();
-await see('There is no gray release.');
+await see('There is no gray version.');
 assert.equal(await read('shop.yaml'), 'limit: 9');
 
 // A gray release that is replaced or ended while its dialog is open is not published for all.

@@ -17,7 +17,7 @@ const response = await fetch(`${base}/roster.v1.Operator/SetNamespace`, {
 assert.ok(response.ok);
 
 await open(PAGE);
-await see('listeners: 3. Applied: 3.');
+await see('has 3 listeners. Applied: 3.');
 await setContent(page, 'limit: 900');
 await publishDraft(page);
 await see('Revision 3: 3 of 3 listeners rejected it.');
@@ -35,7 +35,7 @@ await shot('delivery-list');
 await open(PAGE);
 await click('Restore the previous content');
 await dialog.getByRole('button', { name: 'Restore', exact: true }).click();
-await see('Revision 4, listeners: 3. Applied: 3.');
+await see('Revision 4 has 3 listeners. Applied: 3.');
 assert.equal(await read('shop.yaml'), 'limit: 5');
 assert.equal(await page.getByText('rejected it').count(), 0);
 await shot('delivery-restored');

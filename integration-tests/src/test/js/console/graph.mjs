@@ -13,12 +13,26 @@ const focused = page.locator('.graph-node:focus');
 
 await register('stock', '127.1.0.9', {}, { healthy: false });
 await open('graph');
+// The page opens on a map, which a search centers on other services.
+await see('The map starts from the first 30 of 2,004 services.');
 await page.getByLabel('Start from a service').fill('orders');
-await shows(page.getByRole('row'), /orders.*2 of 2 healthy/);
-await page.getByText('Search to find').waitFor({ state: 'detached' });
-await shot('graph-choice');
-await checkAccessibility('the choice of a service');
-await page.getByRole('link', { name: 'orders', exact: true }).press('Enter');
+await page.getByText('The map starts from').waitFor({ state: 'detached' });
+const map = side('Map of the services');
+await shows(map, /orders.*2 of 2 healthy/);
+assert.deepEqual(await map.locator('strong').allTextContents(), ['shop', 'orders', 'accounts', 'payments', 'stock']);
+assert.equal(await page.locator('.graph-edge').count(), 4);
+await shot('graph-map');
+await checkAccessibility('the map');
+
+// Services that subscribe to each other get separate columns, and only the other edges point forward.
+assert.deepEqual(await page.evaluate(async () => {
+  const { layOutMap } = await import('./graph-map-layout.js');
+  const edges = ['ab', 'bc', 'ca'].map(([from, to]) => ({ from, to }));
+  const { boxes, paths } = layOutMap(['a', 'b', 'c'], edges, 1000);
+  return [new Set(boxes.map(({ x }) => x)).size, paths.filter((each) => each.isBackward).length];
+}), [3, 1]);
+
+await map.filter({ hasText: 'orders' }).press('Enter');
 await shows(dependencies, /stock.*1 of 2 healthy/);
 await shows(dependencies.first(), /payments.*not registered/);
 assert.deepEqual(await subscribers.locator('strong').allTextContents(), ['shop', '<b>report</b>']);
@@ -52,10 +66,10 @@ await shows(focused, 'accounts');
 assert.equal(await subscribers.count(), 8);
 await click('Subscribers: Previous page');
 await shows(subscribers, 'Service1999');
-await page.getByLabel('Filter neighbours').fill('service123');
+await page.getByLabel('Filter by name').fill('service123');
 await see('Subscribers: 10');
 await shows(subscribers.first(), 'Service1230');
-await page.getByLabel('Filter neighbours').fill('');
+await page.getByLabel('Filter by name').fill('');
 await click('Dark');
 await shot('graph-many');
 

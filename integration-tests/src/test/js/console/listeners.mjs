@@ -7,5 +7,5 @@ import { open, see } from './browser.mjs';
 await open('config/public/DEFAULT_GROUP/shop.yaml?tab=listeners');
 await see('rejected:');
 await see('applied');
-await see('1 of 2 have the content');
+await see('1 of 2 listeners are up to date');
 await see('this server');

@@ -52,7 +52,7 @@ await shot('changes');
 await page.getByText('The same on the command line').click();
 await see(/roster drain orders 10.0.0.1:8080/);
 await open('namespaces');
-await page.getByLabel('Id').fill('staging');
+await page.getByLabel('ID').fill('staging');
 await click('Save');
 await confirm('Delete staging', 'Delete');
 await page.getByRole('button', { name: 'Delete staging' }).waitFor({ state: 'detached' });

@@ -48,6 +48,6 @@ await see('Found: 10');
 await register('orders', '10.0.0.7');
 await http('PUT', '/nacos/v1/ns/instance', { serviceName: 'orders', ip: '10.0.0.7', port: 8080, enabled: false });
 await open('');
-await page.getByRole('link', { name: 'unhealthy instances' }).click();
+await page.getByRole('link', { name: 'unhealthy instance' }).click();
 await see('10.0.0.7:8080');
 await see(/^Found: 1$/);

@@ -20,7 +20,7 @@ await click('Check');
 await see('both sides have it');
 await checkAccessibility('a check');
 await shot('move-check');
-await page.getByLabel('In a conflict, keep').selectOption('theirs');
+await page.getByLabel('In a conflict, keep').selectOption('the value of the source registry');
 await click('Start read-only migration');
 await see('is listed only here; the migration is read-only');
 assert.equal(await read('orders.yaml'), 'limit: 9');

@@ -104,8 +104,8 @@ const steps = {
 
   async drain() {
     await open('deployments?namespace=test');
-    await (await tabTo(page.getByLabel('Kind'))).press('z');
-    await type(page.getByLabel('Value'), 'b');
+    await (await tabTo(page.getByLabel('Drain by'))).press('z');
+    await type(page.getByLabel('Zone', { exact: true }), 'b');
     await press(page, 'Dry run');
     await press(page, 'Drain');
     await dialog.getByText('Instances to drain: 2.').waitFor();

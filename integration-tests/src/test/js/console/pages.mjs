@@ -10,7 +10,7 @@ await publish('orders.yaml', 'limit: 5');
 const pages = ['', 'services', 'service/public/DEFAULT_GROUP/orders', 'clients', 'client/10.0.0.1%3A8080%23true', 'held',
   'configs', 'config/public/DEFAULT_GROUP/orders.yaml',
   'deployments', 'diagnosis', 'namespaces', 'cluster', 'move', 'settings', 'access', 'audit',
-  'graph?namespace=public&service=orders'];
+  'help', 'graph', 'graph?namespace=public&service=orders'];
 const lastToLoad = { '': '.uplot', move: 'main form', 'config/public/DEFAULT_GROUP/orders.yaml': '.CodeMirror' };
 // axe takes most of the time, so it checks each theme at one width.
 for (const [theme, widths] of [['light', [390, 1366]], ['dark', [1366, 390]]]) {
@@ -19,7 +19,7 @@ for (const [theme, widths] of [['light', [390, 1366]], ['dark', [1366, 390]]]) {
     if (path in lastToLoad) await page.waitForSelector(lastToLoad[path]);
     await page.waitForTimeout(200);
     for (const width of widths) {
-      const name = `${theme}-${width}-${path.split(/[/?]/)[0] || 'overview'}`;
+      const name = `${theme}-${width}-${path.split(/[/?]/)[0] || 'overview'}${path === 'graph' ? '-map' : ''}`;
       await page.setViewportSize({ width, height: 900 });
       await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth)
         .catch(() => assert.fail(`${name} is wider than the screen`));

@@ -152,7 +152,7 @@ assert.deepEqual(saved.declaration.metadata, { ...theirs.declaration.metadata, '
 await page.getByRole('tab', { name: 'Consumers' }).press('Enter');
 await http('GET', '/nacos/v1/ns/instance/list?serviceName=orders');
 await see('Last polled');
-await see('1 of 1 subscribers have the current list.');
+await see('1 of 1 subscriber has the current list.');
 assert.equal(await page.getByRole('region', { name: 'Consumers' }).locator('tbody tr').count(), 1);
 
 await override('10.0.0.13', { weight: 0 });

@@ -7,5 +7,5 @@ import { open, page, see } from './browser.mjs';
 for (const path of ['', 'clients', 'held', 'deployments', 'audit', 'cluster']) {
   await open(path);
   await page.reload();
-  await see('no answer from 127.0.0.');
+  await see(/no (answer|response) from 127\.0\.0\./);
 }

@@ -36,8 +36,8 @@ await http('POST', '/nacos/v1/console/namespaces', { customNamespaceId: 'test', 
 await register('billing', '127.0.0.10', { zone: 'b' }, { namespaceId: 'test' });
 await open('deployments');
 async function previewZone() {
-  await page.getByLabel('Kind').selectOption('zone');
-  await page.getByLabel('Value').fill('b');
+  await page.getByLabel('Drain by').selectOption('zone');
+  await page.getByLabel('Zone', { exact: true }).fill('b');
   await click('Dry run');
 }
 await previewZone();
@@ -116,13 +116,13 @@ await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ sta
 assert.deepEqual(await list(inTest), ['127.0.0.10']);
 assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 
-await page.getByLabel('Kind').selectOption('zone');
-await page.getByLabel('Value').fill('b');
+await page.getByLabel('Drain by').selectOption('zone');
+await page.getByLabel('Zone', { exact: true }).fill('b');
 await page.getByLabel('Reason').fill('rewiring');
 await page.getByLabel('Hold:').check();
 await click('Dry run');
 await confirm('Drain', 'Drain');
-await see('only by undrain');
+await see('when you undrain it');
 await register('billing', '127.0.0.11', { zone: 'b' });
 assert.deepEqual(await list('serviceName=billing'), []);
 execFileSync('roster', ['drain', 'billing', '127.0.0.11:8080', '--server', base]);
@@ -140,7 +140,7 @@ assert.deepEqual(await list('serviceName=billing'), ['127.0.0.11', '127.0.0.9'])
 await http('DELETE', '/nacos/v1/ns/instance?serviceName=billing&ip=127.0.0.11&port=8080');
 
 await open('namespaces');
-await page.getByLabel('Id', { exact: true }).fill('pr-7');
+await page.getByLabel('ID', { exact: true }).fill('pr-7');
 await page.getByLabel('Inherits from').selectOption('public');
 await click('Save');
 await page.getByRole('cell', { name: 'pr-7' }).first().waitFor();

@@ -144,8 +144,9 @@ class ConsoleIT {
         }
     }
 
-    @Test
-    void configurationsAreFoundAndCopiedBetweenNamespaces() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"config-list", "find", "promote"})
+    void anOperatorAndADeveloperWorkInSeveralNamespaces(String scenario) throws Exception {
         Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
         Path users = Files.writeString(folder.resolve("users.json"), """
                 {"users": [
@@ -155,7 +156,7 @@ class ConsoleIT {
                 ]}
                 """.replace("HASH", Secured.passwordHash()));
         try (TestServer server = TestServer.start("--startup-grace=0", "--users=" + users, "--secret-keys=" + keys)) {
-            run("config-list", server.port(), Map.of("PASSWORD", Secured.PASSWORD), line -> {});
+            run(scenario, server.port(), Map.of("PASSWORD", Secured.PASSWORD), line -> {});
         }
     }
 
