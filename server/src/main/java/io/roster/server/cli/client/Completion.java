@@ -74,7 +74,7 @@ public final class Completion {
         String name = ClientCommands.nameIn(before);
         Stream<String> all;
         if (typed.size() > 1 && List.of("-o", "--output").contains(typed.get(typed.size() - 2))) {
-            all = Stream.of("json");
+            all = Stream.of("json", "yaml");
         } else if (name != null) {
             all = Stream.concat(
                     ofCommand(name, before, last), ClientCommands.below(String.join(" ", before)).keySet().stream());

@@ -10,6 +10,7 @@ import io.roster.proto.v1.InstanceKey;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
+import io.roster.server.cli.client.common.Table;
 import io.roster.server.text.Host;
 import java.io.PrintWriter;
 import java.util.List;
@@ -28,7 +29,8 @@ final class DeregisterCommand extends ServerCommand {
         List<String> clusters = InstanceArgument.clusters(server, instance.service(), instance.key());
         InstanceKey key = InstanceArgument.among(instance.key(), clusters);
         if (!InstanceArgument.isAmong(key, clusters)) {
-            throw new CommandException("not found: instance " + instance.text(key));
+            throw CommandException.notFound("Instance " + Table.address(key) + " of service "
+                    + ServiceArgument.label(instance.service()) + " was not found.");
         }
         boolean isUnconfirmed = false;
         DeregisterInstanceResponse answer = DeregisterInstanceResponse.getDefaultInstance();

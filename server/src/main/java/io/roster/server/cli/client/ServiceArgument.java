@@ -5,14 +5,11 @@ package io.roster.server.cli.client;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.GetServiceRequest;
-import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.cli.client.common.CommandException;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.GroupOptions;
-import io.roster.server.cli.client.common.ServerCommand;
-import io.roster.server.text.Suggestion;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -35,7 +32,7 @@ final class ServiceArgument {
         var unused = summaryIn(server);
     }
 
-    /** Reads the service; fails with a suggestion if it does not exist. */
+    /** Reads the service; fails if it does not exist. */
     ServiceSummary summaryIn(Connection server) {
         try {
             return server.registry()
@@ -44,22 +41,19 @@ final class ServiceArgument {
             if (refusal.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw refusal;
             }
-            List<String> known = server
-                    .registry()
-                    .listServices(ListServicesRequest.newBuilder()
-                            .setNamespace(ref().getNamespace())
-                            .setGroup(ref().getGroup())
-                            .setPageSize(ServerCommand.PAGE)
-                            .build())
-                    .getServicesList()
-                    .stream()
-                    .map(each -> each.getService().getName())
-                    .toList();
-            throw new CommandException("not found: service " + text(ref()) + Suggestion.of(name, known));
+            throw CommandException.notFound("Service " + label(ref()) + " was not found.");
         }
     }
 
-    /** A service as commands name it: the group and the namespace only if they are not the default ones. */
+    /** A service in a sentence, such as {@code orders (namespace prod)}. The default group is left out. */
+    static String label(ServiceRef service) {
+        return service.getName() + " (namespace "
+                + (service.getNamespace().isEmpty() ? "public" : service.getNamespace())
+                + (List.of("", "DEFAULT_GROUP").contains(service.getGroup()) ? "" : ", group " + service.getGroup())
+                + ')';
+    }
+
+    /** A service as the arguments of a command: the group and the namespace only if they are not the default ones. */
     static String text(ServiceRef service) {
         return service.getName()
                 + (List.of("", "DEFAULT_GROUP").contains(service.getGroup()) ? "" : " -g " + service.getGroup())

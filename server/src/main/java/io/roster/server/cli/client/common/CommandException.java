@@ -11,19 +11,30 @@ public final class CommandException extends RuntimeException {
     private static final int EXIT_FOUND = 3;
 
     private final int exitCode;
+    private final boolean isNotFound;
 
     public CommandException(String message) {
-        this(message, 1);
+        this(message, 1, false);
     }
 
-    private CommandException(String message, int exitCode) {
+    private CommandException(String message, int exitCode, boolean isNotFound) {
         super(message);
         this.exitCode = exitCode;
+        this.isNotFound = isNotFound;
     }
 
     /** The command has worked, and has found something to look at. */
     public static CommandException found(String message) {
-        return new CommandException(message, EXIT_FOUND);
+        return new CommandException(message, EXIT_FOUND, false);
+    }
+
+    /** The service, configuration or instance of the command is missing. The message is shown if {@link NotFound} has none. */
+    public static CommandException notFound(String message) {
+        return new CommandException(message, 1, true);
+    }
+
+    boolean isNotFound() {
+        return isNotFound;
     }
 
     int exitCode() {

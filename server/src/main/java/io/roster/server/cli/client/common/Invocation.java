@@ -26,6 +26,25 @@ public final class Invocation {
         return parser().getParseResult().hasMatchedOption(option);
     }
 
+    /** The value of a string option, typed or from its variable. Empty if the command has no such option. */
+    String option(String name) {
+        OptionSpec option = parser().getCommandSpec().findOption(name);
+        return option != null && option.getValue() instanceof String value ? value : "";
+    }
+
+    /** The positional argument with this label, as it was typed. Empty if there is none. */
+    String argument(String label) {
+        return parser().getParseResult().matchedPositionals().stream()
+                .filter(each -> each.paramLabel().equals(label))
+                .flatMap(each -> each.originalStringValues().stream())
+                .findFirst()
+                .orElse("");
+    }
+
+    boolean isCommand(String name) {
+        return parser().getCommandName().equals("roster " + name);
+    }
+
     /**
      * Warns of each of these options that was typed. Call it before the command changes anything.
      *

@@ -40,15 +40,16 @@ public abstract class ServerCommand {
 
     @Option(
             names = {"-o", "--output"},
-            paramLabel = "json",
-            description = "Print the server's response as JSON, as the gRPC API defines it.")
+            paramLabel = "FORMAT",
+            description = "json or yaml: print the server's response in this format, with the fields of the gRPC API.")
     private @Nullable Format format;
 
     @Option(names = "--json", description = "Same as -o json.")
     private boolean isJson;
 
     private enum Format {
-        json
+        json,
+        yaml
     }
 
     /** Sends the requests and prints the answers. */
@@ -64,13 +65,12 @@ public abstract class ServerCommand {
         if (connection.logsIn()) {
             invocation.warnOfIgnored("with --user or ROSTER_USER", "--token-file");
         }
+        if (format == Format.yaml) {
+            invocation.warnOfIgnored("with -o yaml", "--json");
+        }
         try (Connection server = connection.open()) {
             server.warnOfStaleReads(invocation::warn);
-            try {
-                run(server, out);
-            } finally {
-                out.flush();
-            }
+            runExplainingNotFound(server, format == Format.yaml ? new YamlOutput(out) : out);
             return 0;
         } catch (StatusRuntimeException refusal) {
             err.println("roster: " + Table.printable(text(refusal)));
@@ -85,6 +85,27 @@ public abstract class ServerCommand {
             out.flush();
             err.flush();
         }
+    }
+
+    private void runExplainingNotFound(Connection server, PrintWriter out) throws IOException {
+        try {
+            run(server, out);
+        } catch (StatusRuntimeException failure) {
+            throw failure.getStatus().getCode() == Status.Code.NOT_FOUND ? explained(failure, server) : failure;
+        } catch (CommandException failure) {
+            throw failure.isNotFound() ? explained(failure, server) : failure;
+        } finally {
+            out.flush();
+        }
+    }
+
+    private RuntimeException explained(RuntimeException notFound, Connection server) {
+        // The member's state matters for the command's own reads, not for those of a hint.
+        server.warnOfStaleReads(warning -> {});
+        return new NotFound(server, invocation)
+                .explanation()
+                .<RuntimeException>map(CommandException::new)
+                .orElse(notFound);
     }
 
     private String text(StatusRuntimeException refusal) {
@@ -114,9 +135,9 @@ public abstract class ServerCommand {
         }
     }
 
-    /** Whether answers are printed as JSON. */
+    /** Whether the command must print JSON. That includes {@code -o yaml}, for which {@link YamlOutput} converts it. */
     public final boolean isJson() {
-        return isJson || format == Format.json;
+        return isJson || format != null;
     }
 
     /** A message as JSON in one line or, for people, in several ones. */
