@@ -17,6 +17,7 @@ import io.roster.server.cli.client.common.TimeArgument;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.text.Durations;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -66,7 +67,10 @@ final class ServiceCommands {
         }
     }
 
-    @Command(description = "Sets or shows the traffic rules of a service. The value off removes a rule.")
+    @Command(
+            description =
+                    "Changes the traffic rules or the protection threshold of a service. Other settings stay as they "
+                            + "are. The value off removes a rule. Without options, shows the current values.")
     static final class SetRules extends ServerCommand {
 
         private static final String OFF = "off";
@@ -93,13 +97,23 @@ final class ServiceCommands {
                 description = "Replaces wrong addresses, such as 172.17.0.0/16=connection or 10.0.0.7=10.1.0.7.")
         private @Nullable String addresses;
 
+        @Option(
+                names = "--protection-threshold",
+                paramLabel = "RATIO",
+                description = "From 0 to 1. If the share of healthy instances is at most this ratio, consumers get the "
+                        + "unhealthy instances too, so that the healthy ones are not overloaded. off is the same as 0.")
+        private @Nullable String threshold;
+
         @Override
         protected void run(Connection server, PrintWriter out) {
             Map<String, @Nullable String> rules = new LinkedHashMap<>();
             rules.put(TrafficRules.SLOW_START, slowStart == null ? null : canonical(slowStart));
             rules.put(TrafficRules.SAME_ZONE, sameZone);
             rules.put(TrafficRules.ADDRESSES, addresses == null ? null : AddressRules.canonical(addresses));
-            if (rules.values().stream().allMatch(Objects::isNull)) {
+            SetServiceRequest.Builder request = SetServiceRequest.newBuilder();
+            if (threshold != null) {
+                request.setProtectionThreshold(ratio(threshold));
+            } else if (rules.values().stream().allMatch(Objects::isNull)) {
                 service.requireIn(server);
             }
             ServiceSummary summary = present(server);
@@ -112,12 +126,12 @@ final class ServiceCommands {
                 }
             });
             if (!declaration.build().equals(summary.getDeclaration())) {
+                // The declaration is replaced as a whole, so it must still be the one that was read.
+                request.setDeclaration(declaration).setExpectedRevision(summary.getSettingsRevision());
+            }
+            if (request.hasDeclaration() || request.hasProtectionThreshold()) {
                 summary = server.operator()
-                        .setService(SetServiceRequest.newBuilder()
-                                .setService(service.ref())
-                                .setDeclaration(declaration)
-                                .setExpectedRevision(summary.getSettingsRevision())
-                                .build());
+                        .setService(request.setService(service.ref()).build());
             }
             if (!summary.getInheritedFrom().isEmpty()) {
                 invocation.warn("the service is inherited, so the rules of namespace " + summary.getInheritedFrom()
@@ -127,7 +141,19 @@ final class ServiceCommands {
             rules.keySet()
                     .forEach(key ->
                             table.row(key.substring(key.indexOf('.') + 1), declaration.getMetadataOrDefault(key, OFF)));
+            table.row("protection-threshold", summary.getProtectionThreshold());
             print(summary, table, out);
+        }
+
+        private double ratio(String typed) {
+            if (OFF.equalsIgnoreCase(typed)) {
+                return 0;
+            }
+            if (!typed.matches("\\d*\\.?\\d+") || Double.parseDouble(typed) > 1) {
+                throw invocation.wrong("--protection-threshold: " + Text.shown(typed)
+                        + " (expected: a number from 0 to 1, such as 0.3, or off)");
+            }
+            return Double.parseDouble(typed);
         }
 
         private static String canonical(TimeArgument duration) {
@@ -167,7 +193,8 @@ final class ServiceCommands {
         protected void run(Connection server, PrintWriter out) {
             String callers = isForced ? "" : DiagnosisCommands.callersOf(server, service.ref());
             if (!callers.isEmpty()) {
-                throw new CommandException("these programs would notice: " + callers + " (expected: none, or --force)");
+                throw new CommandException("The service was not deleted, because it still has subscribers: " + callers
+                        + ". Stop them first, or delete it anyway with --force.");
             }
             print(
                     server.operator()
