@@ -5,6 +5,7 @@ package io.roster.server.cli;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cli.client.ClientCommands;
 import io.roster.server.cli.client.Completion;
+import io.roster.server.cli.client.Examples;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.text.Suggestion;
@@ -59,10 +60,15 @@ final class Commands {
         }
         List<String> rest = arguments.subList(1, arguments.size());
         boolean asksForHelp = rest.contains("--help") || rest.contains("-h");
+        String plainHelp = asksForHelp ? plainHelp(arguments.get(0)) : "";
+        if (!plainHelp.isEmpty()) {
+            out.append(plainHelp).flush();
+            return 0;
+        }
         switch (arguments.get(0)) {
             case "help", "--help", "-h" -> {
                 if (rest.isEmpty() || asksForHelp) {
-                    out.print(Help.COMMANDS);
+                    out.print(Help.overview() + Examples.help("help"));
                 } else {
                     return run(Stream.concat(rest.stream(), Stream.of("--help")).toList());
                 }
@@ -75,16 +81,13 @@ final class Commands {
                 out.println("Roster " + ServerVersion.text());
             }
             case "completion" -> {
-                out.println(
-                        asksForHelp
-                                ? "Usage: source <(roster completion bash), the same with zsh, or: roster completion fish | source"
-                                : script(rest.isEmpty() ? "bash" : rest.get(0)));
+                out.println(script(rest.isEmpty() ? "bash" : rest.get(0)));
                 warnOfIgnored(rest.stream().skip(1).toList(), "for completion");
             }
             case "__complete" -> Completion.of(rest, LOCAL).forEach(out::println);
             case "logout" -> {
                 warnOfIgnored(rest, "for logout: there is only one saved login");
-                out.println(asksForHelp ? "Forgets what roster login has saved." : logOut());
+                out.println(logOut());
             }
             default -> {
                 if (arguments.contains("--version") || arguments.contains("-V")) {
@@ -99,6 +102,18 @@ final class Commands {
         }
         out.flush();
         return 0;
+    }
+
+    /** The help of a command that has no parser; empty for the others. */
+    private static String plainHelp(String name) {
+        return switch (name) {
+            case "version" -> Help.ofPlain(name, "", "Prints the version of this command.");
+            case "logout" ->
+                Help.ofPlain(name, "", "Deletes the server address and the token that roster login saved.");
+            case "completion" ->
+                Help.ofPlain(name, " [SHELL]", "Prints the completion script for bash (the default), zsh or fish.");
+            default -> "";
+        };
     }
 
     private void warnOfIgnored(List<String> words, String when) {
@@ -136,7 +151,7 @@ final class Commands {
                 throw unknown(word + ' ' + rest.get(0), Suggestion.of(rest.get(0), below.keySet()));
             }
             warnOfIgnored(rest, "without a command after " + word + "; nothing was done");
-            out.print(Help.of(word, below));
+            out.print(Help.of(word, below.keySet()));
             return;
         }
         CommandSpec spec = Stream.concat(CredentialCommands.specs().stream(), DataCommands.specs().stream())
@@ -146,6 +161,7 @@ final class Commands {
         CommandLine.ParseResult command = new CommandLine(spec).parseArgs(rest.toArray(new String[0]));
         if (command.isUsageHelpRequested()) {
             spec.name("roster " + word).commandLine().usage(out);
+            out.print(Examples.help(word));
         } else if (DataCommands.has(word)) {
             DataCommands.run(command);
         } else {

@@ -4,6 +4,7 @@ package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.server.cli.client.Examples;
 import io.roster.server.cli.demo.Demo;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.logging.Logging;
@@ -39,6 +40,7 @@ final class DemoCommand {
                 new CommandLine(spec().name("roster demo")).parseArgs(arguments.toArray(new String[0]));
         if (options.isUsageHelpRequested()) {
             options.commandSpec().commandLine().usage(out);
+            out.append(Examples.help("demo")).flush();
             return 0;
         }
         String chosen = options.matchedOptionValue("--port", null);

@@ -83,7 +83,7 @@ final class CommandsPage {
         | `roster version` | Prints the version. |
         | `roster help [COMMAND]` | Lists the commands, or describes one. |
         %s""".formatted(
-                        Help.COMMANDS,
+                        Help.overview(),
                         HEADER + String.join("", shared),
                         HEADER + String.join("", scope),
                         wrapped(variables),

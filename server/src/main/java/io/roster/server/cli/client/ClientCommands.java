@@ -37,9 +37,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands that ask a running server. Only the one that is called is built, because that takes a while. Used by one thread. */
@@ -58,10 +60,12 @@ public final class ClientCommands {
             "--namespace",
             "--group");
 
-    private static final List<String> FLAGS = List.of("--tls", "--json", "-ojson");
+    private static final List<String> FLAGS =
+            List.of("--tls", "--json", "-ojson", "-oyaml", "-A", AllNamespaces.OPTION);
 
-    /** Other spellings of common options. They have no variables of their own. */
-    private static final List<String> ALIASES = List.of("-n", "-g", "-o", "-ojson", "--output");
+    /** The other options that may stand before the command. They have no variables of their own. */
+    private static final List<String> ALIASES =
+            List.of("-n", "-g", "-o", "-ojson", "-oyaml", "--output", "-A", AllNamespaces.OPTION);
 
     private static final Map<String, Class<? extends ServerCommand>> ALL = new LinkedHashMap<>();
 
@@ -157,6 +161,14 @@ public final class ClientCommands {
         return Collections.unmodifiableSet(ALL.keySet());
     }
 
+    /** The name that an alias stands for. Any other name is returned as it is. */
+    public static String firstName(String name) {
+        return ALL.keySet().stream()
+                .filter(each -> ALL.get(each) == ALL.get(name))
+                .findFirst()
+                .orElse(name);
+    }
+
     /** The same arguments with the command first. Common options may stand before it, and between its two words. */
     public static List<String> commandFirst(List<String> arguments) {
         int first = afterCommonOptions(arguments, 0);
@@ -229,7 +241,7 @@ public final class ClientCommands {
         // No option uses these converters, and loading them takes a while.
         System.setProperty("picocli.converters.excludes", "java.time.*,java.sql.*");
         System.setProperty("picocli.disable.closures", "true");
-        return new CommandLine(Objects.requireNonNull(ALL.get(name)))
+        return AllNamespaces.addTo(name, new CommandLine(Objects.requireNonNull(ALL.get(name))))
                 .setCommandName("roster " + name)
                 .registerConverter(Duration.class, DurationOptions::parse)
                 .registerConverter(InputFile.class, InputFile::new)
@@ -261,9 +273,11 @@ public final class ClientCommands {
         CommandLine parser = parse(name, after(name, arguments)).setErr(err);
         if (parser.isUsageHelpRequested()) {
             parser.usage(out);
+            out.print(Examples.help(name));
             out.flush();
             return 0;
         }
+        AllNamespaces.apply(name, parser);
         messages.join();
         return parser.<ServerCommand>getCommand().execute(out, err);
     }
@@ -272,11 +286,19 @@ public final class ClientCommands {
         CommandLine parser = parser(name);
         try {
             parser.parseArgs(arguments);
+        } catch (CommandLine.UnmatchedArgumentException unknown) {
+            throw Collections.disjoint(unknown.getUnmatched(), AllNamespaces.NAMES)
+                    ? unknown
+                    : AllNamespaces.unsupported(name, parser);
         } catch (CommandLine.MissingParameterException missing) {
-            // Picocli takes the value in -m "-old entries" for the option -o. Scripts that predate -o may have such
-            // values.
+            // Picocli takes the value in -m "-old entries" for the option -o. Scripts that predate -o and -A may have
+            // such values.
             parser = parser(name);
-            parser.getCommandSpec().remove(parser.getCommandSpec().findOption("--output"));
+            CommandSpec spec = parser.getCommandSpec();
+            Stream.of("--output", AllNamespaces.OPTION)
+                    .map(spec::findOption)
+                    .filter(Objects::nonNull)
+                    .forEach(spec::remove);
             try {
                 parser.parseArgs(arguments);
             } catch (CommandLine.ParameterException stillWrong) {

@@ -65,8 +65,10 @@ final class OptionWalk {
      * @param accepted gets the command with each option that it has not rejected
      */
     List<String> problems(Set<String> accepted) {
-        List<OptionSpec> options =
-                ClientCommands.parser(command).getCommandSpec().options();
+        // Without ROSTER_NAMESPACE, -A only states the default. NamespacesTest covers it.
+        List<OptionSpec> options = ClientCommands.parser(command).getCommandSpec().options().stream()
+                .filter(option -> !option.longestName().equals(AllNamespaces.OPTION))
+                .toList();
         List<String> problems = new ArrayList<>();
         for (OptionSpec option : options) {
             String name = option.longestName();

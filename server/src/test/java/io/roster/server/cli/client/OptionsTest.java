@@ -171,6 +171,7 @@ class OptionsTest {
                                 .map(option -> name + ' ' + option.longestName()))
                         // These two work only together, and ClientCertificateTest covers them.
                         .filter(each -> !each.matches(".* --(cert|key)"))
+                        .filter(each -> !each.endsWith(AllNamespaces.OPTION))
                         .filter(each -> !accepted.contains(each)))
                 .as("options that need a form, or an entry in VALUES")
                 .isEmpty();
@@ -225,7 +226,7 @@ class OptionsTest {
                         .isEqualTo(json);
             }
         }
-        assertThat(replay("service get orders -o yaml").result().exitCode()).isEqualTo(2);
+        assertThat(replay("service get orders -o xml").result().exitCode()).isEqualTo(2);
     }
 
     @Test
@@ -285,7 +286,7 @@ class OptionsTest {
                 assertThat(shell.run(line + " -n * -g *").err()).doesNotContain("warning");
             }
             assertThat(shell.run("drain orders 127.0.0.9:1").err())
-                    .contains("test/PAY/orders")
+                    .contains("namespace test, group PAY")
                     .doesNotContain("warning");
             assertThat(shell.run("held").err()).isEmpty();
         }
@@ -344,6 +345,9 @@ class OptionsTest {
         }
         if (name.equals("--deadline")) {
             return name + "=7h";
+        }
+        if (name.equals("--protection-threshold")) {
+            return name + "=0.7";
         }
         if (name.equals("--server")) {
             return name + "=localhost:" + proxy.port();
