@@ -188,7 +188,8 @@ final class ClientConfigs implements Configs, AsyncConfigs {
                     // A server that knows no request keys would refuse it if the first request has taken effect.
                     fail(new RosterException(
                             RosterException.Code.TIMEOUT,
-                            operation() + ": no answer; it may have been published" + lastError()));
+                            operation() + ": no response arrived, so it may or may not have been published"
+                                    + lastError()));
                     return;
                 }
                 isSent = true;

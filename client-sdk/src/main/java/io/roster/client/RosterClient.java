@@ -257,7 +257,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the client could not close its stream", e);
+            log.warn(
+                    "could not disconnect cleanly; the server may list this client's instances until they time out", e);
         }
         stopLoop.run();
         if (ownExecutor != null) {

@@ -146,7 +146,7 @@ public final class RosterClientBuilder {
      * @throws RosterException INVALID_ARGUMENT if the file cannot be used
      */
     public RosterClientBuilder tls(Path authorities) {
-        return secured("authorities", () -> TlsChannelCredentials.newBuilder().trustManager(authorities.toFile()));
+        return secured("the CA file", () -> TlsChannelCredentials.newBuilder().trustManager(authorities.toFile()));
     }
 
     /**
@@ -157,7 +157,7 @@ public final class RosterClientBuilder {
      * @throws RosterException INVALID_ARGUMENT if one of the files cannot be used
      */
     public RosterClientBuilder tls(Path certificate, Path key, Path authorities) {
-        return secured("certificate, key and authorities", () -> {
+        return secured("the certificate, key or CA file", () -> {
             certificateOwner = owner(Files.readAllBytes(certificate));
             return TlsChannelCredentials.newBuilder()
                     .trustManager(authorities.toFile())
@@ -238,7 +238,7 @@ public final class RosterClientBuilder {
         } catch (IOException | RuntimeException unusable) {
             throw new RosterException(
                     RosterException.Code.INVALID_ARGUMENT,
-                    "tls: " + what + " cannot be used: " + unusable.getMessage() + " (expected: files in PEM)",
+                    "tls: " + what + " cannot be used: " + unusable.getMessage() + " (expected: PEM format)",
                     "tls",
                     unusable);
         }

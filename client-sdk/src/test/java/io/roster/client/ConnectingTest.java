@@ -75,7 +75,7 @@ final class ConnectingTest {
         RosterException failure = network.failure(list);
         assertThat(failure.code()).isEqualTo(Code.TIMEOUT);
         assertThat(failure)
-                .hasMessageContaining("getAllInstances public/DEFAULT_GROUP/orders: no answer within 5000 ms")
+                .hasMessageContaining("getAllInstances public/DEFAULT_GROUP/orders: no response within 5000 ms")
                 .hasMessageContaining("CONNECTING to a:1 (last error: cannot connect to a:1: UNAVAILABLE");
     }
 
@@ -163,7 +163,8 @@ final class ConnectingTest {
 
         network.advance(TestNetwork.TIMEOUT_MS);
 
-        assertThat(network.failure(list)).hasMessageContaining("handshake refused: UNAUTHENTICATED refused");
+        assertThat(network.failure(list))
+                .hasMessageContaining("the server rejected the handshake: UNAUTHENTICATED refused");
     }
 
     @Test

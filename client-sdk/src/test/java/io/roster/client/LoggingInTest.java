@@ -171,7 +171,7 @@ final class LoggingInTest {
         isRefusing = true;
         RosterClient client = deployer();
         assertThat(client.serverStatus().toString())
-                .contains("login of user deployer refused: UNAUTHENTICATED unknown user or wrong password")
+                .contains("login of user deployer was rejected: UNAUTHENTICATED unknown user or wrong password")
                 .doesNotContain("secret");
         assertThat(sentCredentials).isEmpty();
         isRefusing = false;

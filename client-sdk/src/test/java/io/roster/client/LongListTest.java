@@ -164,7 +164,7 @@ final class LongListTest {
         assertThat(failure.code()).isEqualTo(Code.RESOURCE_EXHAUSTED);
         assertThat(failure)
                 .hasMessageContaining(
-                        "getAllInstances public/DEFAULT_GROUP/orders: 6000000 instances (expected: at most 5000000)");
+                        "getAllInstances public/DEFAULT_GROUP/orders: the list has 6000000 instances, but the client accepts at most 5000000");
     }
 
     /** A list of 6,000,000 instances in six parts. */

@@ -201,7 +201,7 @@ final class PublishingTest {
         RosterException failure = network.failure(client.registerInstanceAsync("orders", huge));
 
         assertThat(failure.code()).isEqualTo(Code.RESOURCE_EXHAUSTED);
-        assertThat(failure).hasMessageContaining("expected: at most 4194304");
+        assertThat(failure).hasMessageContaining("the limit is 4194304");
         network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
         assertThat(server.streams).hasSize(1);
     }

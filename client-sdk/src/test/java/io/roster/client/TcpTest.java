@@ -176,8 +176,8 @@ final class TcpTest {
             client.subscribe("orders", event -> {});
             assertThat(subscribed.await(1, TimeUnit.MINUTES)).isTrue();
             assertThat(client.serverStatus().lastError())
-                    .matches("lost the connection to .*: the server has sent a message of 167[0-9]{5} bytes "
-                            + "\\(expected: at most 16777216\\)");
+                    .matches("lost the connection to .*: the server has sent a message of 167[0-9]{5} bytes, "
+                            + "but the client accepts at most 16777216");
         }
     }
 

@@ -38,7 +38,9 @@ final class WithdrawnCallTest {
         pause();
         RosterException failure = network.failureOf(register(LIGHT), TestNetwork.TIMEOUT_MS);
         assertThat(failure.code()).isEqualTo(Code.TIMEOUT);
-        assertThat(failure).hasMessageContaining("registers as soon as a server answers; deregisterInstance withdraws");
+        assertThat(failure)
+                .hasMessageContaining(
+                        "registers as soon as a server responds. To cancel that, call deregisterInstance");
 
         resume();
 

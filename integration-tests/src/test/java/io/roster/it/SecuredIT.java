@@ -101,7 +101,7 @@ class SecuredIT {
                 RosterClient plain = over(server).build()) {
             await().atMost(Timeouts.EVENT).untilAsserted(() -> {
                 assertThat(nobody.serverStatus().lastError()).contains("UNAUTHENTICATED");
-                assertThat(wrong.serverStatus().lastError()).contains("login of user deployer refused");
+                assertThat(wrong.serverStatus().lastError()).contains("login of user deployer was rejected");
                 assertThat(plain.serverStatus().lastError()).contains("UNAVAILABLE");
             });
             assertThat(List.of(nobody, wrong, plain))

@@ -58,7 +58,7 @@ final class ServiceConfigs {
         ConfigOrError parsed = parser.parseServiceConfig(withPolicy(read(text), preferredCluster));
         if (parsed.getError() != null && !text.isEmpty()) {
             log.warn(
-                    "{} of an instance is not used: {}",
+                    "ignoring the instance metadata {}, because it is not a valid service config: {}",
                     METADATA,
                     parsed.getError().getDescription());
             return parser.parseServiceConfig(withPolicy(Map.of(), preferredCluster));
@@ -74,7 +74,10 @@ final class ServiceConfigs {
             Map<String, ?> read = new Gson().fromJson(text, OBJECT);
             return read == null ? Map.of() : read;
         } catch (JsonParseException malformed) {
-            log.warn("{} of an instance is not used: {}", METADATA, malformed.getMessage());
+            log.warn(
+                    "ignoring the instance metadata {}, because it is not a valid service config: {}",
+                    METADATA,
+                    malformed.getMessage());
             return Map.of();
         }
     }

@@ -50,6 +50,6 @@ public final class WeightedLoadBalancerProvider extends LoadBalancerProvider {
         return cluster instanceof String
                 ? ConfigOrError.fromConfig(cluster)
                 : ConfigOrError.fromError(Status.UNAVAILABLE.withDescription(
-                        POLICY + ": " + PREFERRED_CLUSTER + ": " + cluster + " (expected: a text)"));
+                        POLICY + ": " + PREFERRED_CLUSTER + ": " + cluster + " (expected: a string)"));
     }
 }

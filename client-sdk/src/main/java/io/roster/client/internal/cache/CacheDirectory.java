@@ -136,7 +136,7 @@ final class CacheDirectory {
             var ownerOnly = PosixFilePermissions.fromString("rwx------");
             var present = Files.getPosixFilePermissions(directory);
             if (present.contains(PosixFilePermission.OTHERS_WRITE)) {
-                throw new IOException(directory + " can be written by all users");
+                throw new IOException(directory + " is writable by all users");
             }
             if (!ownerOnly.containsAll(present)) {
                 // This fails if the directory belongs to another user.

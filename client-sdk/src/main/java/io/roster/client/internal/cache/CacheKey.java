@@ -30,7 +30,7 @@ public record CacheKey<T extends MessageLite>(String subject, String variant, Pa
 
     public static CacheKey<Snapshot> instances(ServiceName service, View view) {
         return new CacheKey<>(
-                "the list of " + service,
+                "the instance list of " + service,
                 service.group() + " " + view.clusters() + view.healthyOnly(),
                 Snapshot.parser());
     }

@@ -212,7 +212,9 @@ public final class LocalCache {
     /** Waits for the last writes. Any thread but the loop. */
     public void awaitClosed() throws InterruptedException {
         if (!disk.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-            log.warn("the local cache was not written within {} ms", CLOSE_TIMEOUT_MS);
+            log.warn(
+                    "the local cache may lack the latest changes: writing it took more than {} ms when the client closed",
+                    CLOSE_TIMEOUT_MS);
         }
     }
 
@@ -260,7 +262,7 @@ public final class LocalCache {
     private void logUse(CacheKey<?> key, Saved<?> saved) {
         if (loggedSubjects.add(key.subject())) {
             log.warn(
-                    "no server responds; using {} from the local cache, saved {} s ago",
+                    "using {} from the local cache (saved {} s ago), because no server responds",
                     key.subject(),
                     Saved.age(saved.at()).toSeconds());
         }
@@ -297,7 +299,9 @@ public final class LocalCache {
             log.debug("cannot use the local cache", failure);
         } else {
             hasWarned = true;
-            log.warn("cannot use the local cache; a start without a server may fail: {}", failure.toString());
+            log.warn(
+                    "cannot use the local cache, so the application may fail to start while no server responds: {}",
+                    failure.toString());
         }
     }
 }

@@ -68,7 +68,10 @@ public final class ConfigCache {
         cache.remove(CacheKey.config(name));
         if (!hasLoggedSecrets) {
             hasLoggedSecrets = true;
-            log.info("the local cache omits configurations with secrets, such as {}; they need a server", name);
+            log.info(
+                    "the local cache omits configurations with secrets, such as {}, so the application"
+                            + " needs a server to read them when it starts",
+                    name);
         }
     }
 

@@ -221,7 +221,10 @@ final class ConfigSubscription {
                 return;
             }
             if (failures == 0) {
-                log.warn("{} has a new secret that needs a new login; its listeners keep the last content", name);
+                log.warn(
+                        "cannot decrypt the new version of {} until the client has logged in again, and that login failed;"
+                                + " its listeners keep the last content. Check the client's credentials",
+                        name);
             }
             retry = loop.schedule(
                     backoff.delayMs(failures), () -> reopenWithNewLogin(session, renewal, opened, failures + 1));
@@ -264,7 +267,9 @@ final class ConfigSubscription {
 
     private void onReceived(Configuration version) {
         if (ConfigMessages.isSealed(version) && (latest == null || !ConfigMessages.isSealed(latest))) {
-            log.warn("{} has sealed values that were not decrypted; using them needs the secrets grant", name);
+            log.warn(
+                    "{} has sealed values that were not decrypted; to use them, give this client's user or token the secrets grant",
+                    name);
         }
         isFromCache = false;
         cache.onReceived(name);

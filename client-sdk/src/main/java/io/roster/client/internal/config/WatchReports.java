@@ -101,7 +101,10 @@ final class WatchReports {
     }
 
     private void onFailure(AcknowledgeConfigRequest sent, Status status) {
-        log.debug("cannot report on {}: {}", sent.getKey().getDataId(), status);
+        log.debug(
+                "cannot tell the server whether {} was applied: {}",
+                sent.getKey().getDataId(),
+                status);
         Status.Code code = status.getCode();
         if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.NOT_FOUND) {
             // The server is older, or the watch has ended.

@@ -98,7 +98,7 @@ public final class Heartbeats {
                             ProtoMapper.service(ref.getService(), namespace), ProtoMapper.key(ref.getInstance())))
                     .toList());
         } else if (reply.getCode() != Reply.Code.CODE_OK) {
-            log.warn("heartbeat refused: {}", ProtoMapper.text(reply));
+            log.warn("the server rejected a heartbeat: {}", ProtoMapper.text(reply));
         }
     }
 

@@ -39,8 +39,8 @@ final class RegisterCall extends RegistrationCall {
         if (count + instances.size() > Registrations.MAX_INSTANCES) {
             fail(new RosterException(
                     RosterException.Code.RESOURCE_EXHAUSTED,
-                    operation() + ": " + instances.size() + " instances more than " + count + " (expected: at most "
-                            + Registrations.MAX_INSTANCES + " in all)"));
+                    operation() + ": a client can register at most " + Registrations.MAX_INSTANCES
+                            + " instances, and this call would make it " + (count + instances.size())));
             return;
         }
         beginWith(instances.stream()
@@ -71,7 +71,8 @@ final class RegisterCall extends RegistrationCall {
             all.setUnconfirmed(registrations().get(i), instances.get(i), number());
         }
         all.added(instances);
-        return ". The client goes on and registers as soon as a server answers; deregisterInstance withdraws this";
+        return ". The client keeps trying, and registers as soon as a server responds. To cancel that, call"
+                + " deregisterInstance";
     }
 
     @Override

@@ -128,7 +128,9 @@ public final class Registrations {
     void onForgotten(List<Registration.Id> forgotten) {
         List<Registration> found =
                 forgotten.stream().map(all::get).filter(Objects::nonNull).toList();
-        log.info("the server has removed {} instances of this client; registering them again", forgotten.size());
+        log.info(
+                "the server has removed {} of this client's instances because heartbeats were late; registering again",
+                forgotten.size());
         found.forEach(registration -> registration.server = ServerState.ABSENT);
         reconcile(found);
     }
@@ -218,14 +220,18 @@ public final class Registrations {
             Registration first = batch.get(0);
             if (isEnd && instances.get(0).equals(first.desired)) {
                 log.warn(
-                        "{} of {} is refused and will not be registered: {}",
+                        "the server rejected the instance {} of {}, and the client will not try again: {}",
                         first.id().key(),
                         service,
                         ProtoMapper.text(reply));
                 setDesired(first, first.confirmed, first.decidedBy);
                 return;
             }
-            log.warn("cannot register {} of {} again: {}", batch.size(), service, ProtoMapper.text(reply));
+            log.warn(
+                    "cannot re-register {} of this client's instances in {}; trying again later: {}",
+                    batch.size(),
+                    service,
+                    ProtoMapper.text(reply));
             defer(batch, reply);
         });
     }

@@ -119,7 +119,7 @@ public abstract class Call<T> {
     /** The caller does not wait for the answer any more. */
     final void withdraw() {
         if (!answer.isDone()) {
-            fail(new RosterException(RosterException.Code.INTERRUPTED, operation + ": the caller has stopped waiting"));
+            fail(new RosterException(RosterException.Code.INTERRUPTED, operation + ": cancelled by the application"));
         } else if (!answer.isCompletedExceptionally()) {
             undo();
         }

@@ -53,7 +53,8 @@ public final class Calls {
             call.answer()
                     .completeExceptionally(new RosterException(
                             RosterException.Code.RESOURCE_EXHAUSTED,
-                            call.operation() + ": " + MAX_PENDING + " calls are waiting for an answer already"));
+                            call.operation() + ": too many pending calls; " + MAX_PENDING
+                                    + " are already waiting for a response"));
         } else if (!loop.execute(() -> start(call))) {
             admitted.decrementAndGet();
             call.answer().completeExceptionally(closed(call));
@@ -150,7 +151,7 @@ public final class Calls {
         if (!call.answer().isDone()) {
             call.fail(new RosterException(
                     RosterException.Code.TIMEOUT,
-                    call.operation() + ": no answer within " + timeoutMs + " ms; " + connectionState.get()
+                    call.operation() + ": no response within " + timeoutMs + " ms; " + connectionState.get()
                             + call.lastError() + call.onTimeout()));
         }
     }

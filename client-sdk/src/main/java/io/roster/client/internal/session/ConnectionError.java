@@ -31,8 +31,8 @@ final class ConnectionError {
         String description = firstLine(status.getDescription());
         Matcher tooLarge = TOO_LARGE.matcher(description);
         if (tooLarge.matches()) {
-            return "the server has sent a message of " + tooLarge.group(1) + " bytes (expected: at most "
-                    + ChannelFactory.MAX_INBOUND_BYTES + ")";
+            return "the server has sent a message of " + tooLarge.group(1) + " bytes, but the client accepts at most "
+                    + ChannelFactory.MAX_INBOUND_BYTES;
         }
         List<Throwable> causes = Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)

@@ -256,8 +256,9 @@ public final class Connector implements Session.Owner {
         if (session != current || isClosing || retry != null || candidate != null) {
             return;
         }
-        log.info("{} asks the client to leave: {} {}", session.address(), goAway.getReason(), goAway.getMessage());
-        lastError = "go away: " + goAway.getReason() + " " + goAway.getMessage();
+        lastError = session.address() + " asked the client to reconnect (" + goAway.getReason() + "): "
+                + goAway.getMessage();
+        log.info("{}", lastError);
         mayStay = goAway.getReason() == GoAway.Reason.REASON_BALANCE;
         retry = loop.schedule(leaveDelayMs(goAway), this::connect);
     }
@@ -290,7 +291,9 @@ public final class Connector implements Session.Owner {
     @Override
     public void onEnd(Session session, String cause, long retryAfterMs) {
         boolean isInUse = session == current || session == candidate;
-        String event = isClosing ? "left " : session == current ? "lost the connection to " : "cannot connect to ";
+        String event = isClosing
+                ? "disconnected from "
+                : session == current ? "lost the connection to " : "cannot connect to ";
         String error = event + session.address() + ": " + cause;
         if (session == current) {
             log.info("{}", error);

@@ -140,7 +140,7 @@ final class Login {
                         }
                         boolean isRefused = Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE;
                         unlessClosed(() -> onFailure.accept("login of " + password
-                                + (isRefused ? " refused: " : " failed: ") + ConnectionError.text(failure)));
+                                + (isRefused ? " was rejected: " : " failed: ") + ConnectionError.text(failure)));
                     }
 
                     @Override

@@ -36,7 +36,7 @@ public final class OwnAddress {
 
     public static String find() {
         Candidate chosen = choose(candidates());
-        log.info("this program's address is {}, of interface {}", chosen.ip(), chosen.device());
+        log.info("using {} (network interface {}) as this application's address", chosen.ip(), chosen.device());
         return chosen.ip();
     }
 

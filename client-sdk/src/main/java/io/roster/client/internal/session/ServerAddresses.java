@@ -62,7 +62,7 @@ final class ServerAddresses {
                     others.add(address);
                 }
             } catch (RosterException malformed) {
-                log.warn("the server has sent an address that is not valid: {}", malformed.getMessage());
+                log.warn("ignoring an invalid member address from the server: {}", malformed.getMessage());
             }
         }
         learned = List.copyOf(others);

@@ -142,7 +142,7 @@ public final class Session {
     }
 
     private void onTimeout(long afterMs) {
-        end("no Welcome within " + afterMs + " ms");
+        end("the handshake timed out after " + afterMs + " ms");
     }
 
     private void sendHello() {
@@ -175,7 +175,7 @@ public final class Session {
             return;
         }
         if (unanswered.size() >= MAX_UNANSWERED) {
-            end(unanswered.size() + " requests without a reply");
+            end(unanswered.size() + " requests got no response");
             return;
         }
         Deregister instances = message.getDeregister();
@@ -359,7 +359,7 @@ public final class Session {
             owner.onDenied();
         }
         if (reply.getCode() != Reply.Code.CODE_OK || welcome == null) {
-            end("handshake refused: " + ProtoMapper.text(reply), reply.getRetryAfterMs());
+            end("the server rejected the handshake: " + ProtoMapper.text(reply), reply.getRetryAfterMs());
             return;
         }
         cancelTimeout();
@@ -417,7 +417,8 @@ public final class Session {
     private static Reply tooLarge(int bytes) {
         return Reply.newBuilder()
                 .setCode(Reply.Code.CODE_RESOURCE_EXHAUSTED)
-                .setMessage("message: " + bytes + " bytes (expected: at most " + MAX_OUTBOUND_BYTES + ")")
+                .setMessage(
+                        "the request is too large: it has " + bytes + " bytes, and the limit is " + MAX_OUTBOUND_BYTES)
                 .build();
     }
 }

@@ -21,7 +21,7 @@ public final class SnapshotParts {
         private static final long serialVersionUID = 1L;
 
         TooLongException(long instances) {
-            super(instances + " instances (expected: at most " + MAX_INSTANCES + ")");
+            super("the list has " + instances + " instances, but the client accepts at most " + MAX_INSTANCES);
         }
     }
 

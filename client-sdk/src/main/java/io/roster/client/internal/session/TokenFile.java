@@ -82,7 +82,7 @@ public final class TokenFile implements ClientIdentity {
         try (InputStream in = Files.newInputStream(path)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (AccessDeniedException denied) {
-            throw new IOException(path + " cannot be read: no access", denied);
+            throw new IOException(path + " cannot be read: permission denied", denied);
         }
         // Windows PowerShell redirects output as UTF-16, whose byte order mark begins with FE or FF.
         boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;

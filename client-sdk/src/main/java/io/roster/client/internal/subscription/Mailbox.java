@@ -104,7 +104,10 @@ public abstract class Mailbox<T> implements Runnable {
         try {
             executor.execute(this);
         } catch (RejectedExecutionException e) {
-            log.warn("the listener executor rejects an event of {}; the next event will include it", subject, e);
+            log.warn(
+                    "the listener executor rejected an event of {}; the listener gets this change with the next event",
+                    subject,
+                    e);
             synchronized (this) {
                 isScheduled = false;
             }

@@ -163,14 +163,17 @@ final class Subscription {
                 replaceList(whole);
             }
         } catch (SnapshotParts.TooLongException tooLong) {
-            log.warn("cannot use the list of {}: {}", key, tooLong.getMessage());
+            log.warn("cannot use the instance list of {}: {}", key, tooLong.getMessage());
             resynchronize();
         }
     }
 
     private void replaceList(Snapshot snapshot) {
         if (!view.apply(snapshot)) {
-            log.warn("{}: the list of revision {} does not match its digest", key, snapshot.getRevision());
+            log.warn(
+                    "{}: the list of revision {} does not match its digest; requesting it again",
+                    key,
+                    snapshot.getRevision());
             resynchronize();
             return;
         }
@@ -203,7 +206,7 @@ final class Subscription {
             return;
         }
         if (reply.getCode() != Reply.Code.CODE_OK) {
-            log.warn("cannot subscribe to {} again: {}", key, ProtoMapper.text(reply));
+            log.warn("cannot resubscribe to {}: {}", key, ProtoMapper.text(reply));
             if (ProtoMapper.isDenial(reply)) {
                 cache.onDenied(cacheKey);
                 onDenied();

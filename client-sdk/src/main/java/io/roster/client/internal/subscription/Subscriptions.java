@@ -172,7 +172,8 @@ public final class Subscriptions {
             if (listeners >= MAX_LISTENERS) {
                 fail(new RosterException(
                         RosterException.Code.RESOURCE_EXHAUSTED,
-                        operation() + ": " + (listeners + 1) + " listeners (expected: at most " + MAX_LISTENERS + ")"));
+                        operation() + ": the client already has the maximum of " + MAX_LISTENERS
+                                + " service listeners; unsubscribe those that are no longer used"));
                 return;
             }
             Subscription subscription =
