@@ -6,7 +6,7 @@ groups:
         expr: up{job="roster"} == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "Prometheus cannot scrape {{ $labels.instance }}"
       - alert: RosterMemberDisconnected
         expr: roster_member_connected == 0
         for: 1m
@@ -21,7 +21,7 @@ groups:
         expr: roster_durable_silent_voters > 0
         for: 1m
         annotations:
-          summary: "{{ $value }} servers do not follow the durable log; /health/ready of {{ $labels.instance }} names them"
+          summary: "Voters that do not replicate the Raft log: {{ $value }}; /health/ready of {{ $labels.instance }} names them"
       - alert: RosterSnapshotsFailing
         expr: roster_problem{kind=~"raft-snapshot|registry-snapshot"} == 1
         for: 5m
@@ -70,21 +70,21 @@ groups:
         expr: roster_unavailable_services > 100
         for: 2m
         annotations:
-          summary: "{{ $value }} subscribed services on {{ $labels.instance }} have no healthy instance; 100 are named"
+          summary: "{{ $value }} subscribed services on {{ $labels.instance }} have no healthy instance; only 100 have their own alert"
       - alert: RosterRemovalsHeld
         expr: roster_held_removals > 0
         for: 2m
         annotations:
-          summary: "Self-preservation of {{ $labels.instance }} holds {{ $value }} removals back: many clients were lost"
+          summary: "{{ $labels.instance }} lost many clients at once, so self-preservation is active; suspended evictions: {{ $value }}"
       - alert: RosterLimitReached
         expr: sum by (instance, of) (increase(roster_refusals_total[5m])) > 0
         annotations:
-          summary: "{{ $labels.instance }} refuses work because of a limit ({{ $labels.of }}); its log names the limit"
+          summary: "{{ $labels.instance }} has reached a limit and rejects {{ $labels.of }}s; its log names the limit"
       - alert: RosterPushesSlow
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(roster_push_delay_seconds_bucket[5m]))) > 1
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} needs more than a second to push changes to subscribers"
+          summary: "{{ $labels.instance }} takes more than a second to push changes to subscribers"
       - alert: RosterLoopsLate
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(roster_loop_delay_seconds_bucket[5m]))) > 0.5
         for: 5m
@@ -93,4 +93,4 @@ groups:
       - alert: RosterInternalFailure
         expr: increase(roster_internal_failures_total[10m]) > 0
         annotations:
-          summary: "{{ $labels.instance }} has recovered from a failure of its own; its log has the errors"
+          summary: "{{ $labels.instance }} has recovered from an internal error; its log has the details"

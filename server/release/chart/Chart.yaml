@@ -3,7 +3,7 @@
 
 apiVersion: v2
 name: roster
-description: A service registry that pushes each change to its subscribers. Unmodified Nacos clients work with it.
+description: A service registry and configuration server. Unmodified Nacos clients work with it.
 version: "@version@"
 appVersion: "@version@"
 annotations:

@@ -1,64 +1,70 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
 
-# 1 to 9. Three servers survive the loss of one, five of two. Change it with helm upgrade, not with kubectl scale.
+# The number of servers, 1 to 9. Three tolerate the loss of one, and five the loss of two.
+# Change it with helm upgrade, not with kubectl scale.
 replicas: 3
-# Accepts a change of replicas that can lose the quorum or stall the update.
+# The chart rejects a change of replicas that could lose the quorum or stall the update. true allows it anyway.
 forceScaling: false
 image:
   repository: roster
-  # By default the version of the chart.
+  # Default: the version of the chart.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# For a trial: no users and no TLS, so no secrets. Everybody who reaches a server may do everything.
+# Only for trying Roster out: turns off authentication and TLS, so you need no Secrets.
+# Anyone who can reach a server then has full access.
 insecure: false
-# Has the file users.json.
+# The name of a Secret with the key users.json, which defines the users and their permissions.
 usersSecret: roster-users
-# Has the files tls.crt, tls.key and ca.crt.
+# The name of a Secret with the keys tls.crt, tls.key and ca.crt: the servers' certificate, its key and its CA.
 tlsSecret: roster-tls
-# Optional. Has the file secret.keys, which decrypts sealed values in configurations.
+# Optional. The name of a Secret with the key secret.keys, which decrypts sealed values in configurations.
 secretKeysSecret: ""
-# Optional. Has the files that sign-on providers in users.json refer to. Mounted at /etc/roster/sign-on.
+# Optional. The name of a Secret with the files that the identity providers in users.json refer to.
+# It is mounted at /etc/roster/sign-on.
 signOnSecret: ""
 
-# Further server settings by their keys. dns-port: 8053 also creates the Service RELEASE-dns.
+# More server settings, named like the options of roster server without the leading dashes.
+# For example, dns-port: 8053 turns DNS on, and also creates the Service RELEASE-dns.
 settings: {}
-# As in a container or pod, such as env: [{name: JAVA_OPTS, value: -Xmx512m}].
+# Kubernetes fields for the server's container and pod. Example: env: [{name: JAVA_OPTS, value: -Xmx512m}].
 env: []
 envFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# For all objects and pods, except the volume claims.
+# Labels for all objects and pods, except the PersistentVolumeClaims.
 commonLabels: {}
 podLabels: {}
 podAnnotations: {}
 
-# The Service for clients.
+# The Service that applications connect to.
 service:
   # ClusterIP, NodePort or LoadBalancer.
   type: ClusterIP
   annotations: {}
-# For the console and the HTTP APIs.
+# An Ingress for the console and the HTTP APIs.
 ingress:
   enabled: false
   className: ""
-  # Required.
+  # Required if the Ingress is enabled.
   host: ""
-  # Optional. Has the certificate of the host.
+  # Optional. The name of a Secret with the TLS certificate for this host.
   tlsSecret: ""
   annotations: {}
-# Needs the Prometheus Operator.
+# A ServiceMonitor that scrapes the servers. It needs the Prometheus Operator.
 serviceMonitor:
   enabled: false
-  # Has the key token: a token with the role read in all namespaces. Required unless insecure is set.
+  # The name of a Secret whose key "token" holds a Roster token with the role read in all namespaces.
+  # Required unless insecure is true.
   tokenSecret: ""
-  # By default that of Prometheus.
+  # The scrape interval. Default: the interval that Prometheus is configured with.
   interval: ""
   labels: {}
 
+# The persistent volume of each server.
 storage:
   size: 2Gi
   className: ""
@@ -73,28 +79,29 @@ podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
-  # Otherwise each start would let the group read the server's private files.
+  # Without this, Kubernetes would make the server's private files readable by the group at each start.
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
-# For the server's container. Adds to the chart's read-only root file system without capabilities, or overrides it.
+# The security context of the server's container. Your values are merged over the chart's defaults, which make the
+# root file system read-only and drop all capabilities.
 securityContext: {}
-# The server does not call the Kubernetes API, and needs no account of its own.
+# The server does not call the Kubernetes API, and needs no ServiceAccount of its own.
 serviceAccount:
   create: false
-  # By default that of the release if create is set, and otherwise the namespace's default account.
+  # Default: the name of the release if create is true, and otherwise the namespace's default ServiceAccount.
   name: ""
-  # For an account that the chart creates.
+  # Used only if create is true.
   annotations: {}
-  # Mounts the account's token.
+  # Whether to mount the ServiceAccount's token into the pods.
   automount: false
 
-# Without entries, the servers prefer different zones. Entries replace that, and need only a topologyKey: the defaults
-# are maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, and a labelSelector for the servers.
+# By default, the pods prefer different zones. Entries here replace that rule. Each needs only a topologyKey: the
+# defaults are maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, and a labelSelector for the servers.
 topologySpreadConstraints: []
-# Without a podAntiAffinity, the servers prefer different nodes.
+# By default, the pods prefer different nodes. A podAntiAffinity here replaces that rule.
 affinity: {}
-# As in a pod.
+# These values set the pod's fields of the same names.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
@@ -105,5 +112,5 @@ dnsPolicy: ""
 dnsConfig: {}
 hostAliases: []
 initContainers: []
-# Run beside the server.
+# Sidecar containers that run beside the server.
 extraContainers: []

@@ -115,8 +115,8 @@ class DebianPackageIT {
             Packages.Result result = Packages.run(folder, INSTALL + PACKAGE);
             assertThat(result.exitCode()).isEqualTo(1);
             assertThat(result.output())
-                    .contains(
-                            "roster: /var/lib/roster is no directory: move it away; then run dpkg --configure roster");
+                    .contains("roster: /var/lib/roster is not a directory: move or delete it;"
+                            + " then run dpkg --configure roster");
             assertThat(folder.resolve("root/var/lib/dpkg/status")).content().contains("half-configured");
         }
         assertThat(obstacle).hasContent("of somebody else");
