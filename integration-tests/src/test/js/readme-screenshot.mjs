@@ -41,7 +41,7 @@ const pictures = [
     await page.getByLabel('Target namespace').selectOption('prod');
     await page.getByRole('button', { name: 'Compare' }).click();
     await page.getByRole('button', { name: 'Open as a draft' }).click();
-    await page.getByRole('dialog').getByLabel('Line').first().uncheck();
+    await page.getByRole('dialog').getByLabel('orders-staging').uncheck();
   }],
 ];
 

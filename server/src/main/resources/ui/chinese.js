@@ -374,7 +374,7 @@ export const chinese = {
   'Nothing was saved. Choose between their value and yours first.': '未保存。请先选择使用对方的值还是你的值。',
   'The check found no differences.': '检查未发现差异。',
   'Old password': '旧密码',
-  'On another version: {0}.': '使用其他版本：{0}。',
+  'Other listeners, on another version: {0}.': '另有使用其他版本的监听者：{0}。',
   'One address of a service.': '服务的一个地址。',
   'One running copy of an application, connected to Roster.': '应用的一个运行中的进程，与 Roster 保持连接。',
   'Only an operator of all namespaces can end it.': '只有所有命名空间的运维人员才能结束它。',

@@ -26,7 +26,8 @@ function Listeners({ audience }) {
   const { listeners = [], inheritingNamespaces: heirs } = audience;
   const names = [...new Set(listeners.map((each) => each.app ?? each.reportedIp ?? each.address))];
   const named = names.length > MAX_NAMED_LISTENERS ? [...names.slice(0, MAX_NAMED_LISTENERS), '…'] : names;
-  return html`<p>${t('Listeners: {0}', count(listeners.length))} <span class="soft">${named.join(', ')}</span></p>
+  return html`<p>${t('Listeners: {0}', count(listeners.length))}
+      ${named.length > 0 && html` <span class="soft">(${named.join(', ')})</span>`}</p>
     ${heirs && html`<p>
       ${t('It also reaches the inheriting namespaces {0}. Their listeners are not counted here.', heirs.join(', '))}
     </p>`}

@@ -39,7 +39,7 @@ const sentencesOf = (summary) => [
   summary.needsRestart && t('Waiting for a restart: {0}.', count(summary.needsRestart)),
   summary.delivered && t('Received, but cannot report whether they applied it: {0}.', count(summary.delivered)),
   summary.pending && t('Pending: {0}.', count(summary.pending)),
-  summary.otherVersion && t('On another version: {0}.', count(summary.otherVersion)),
+  summary.otherVersion && t('Other listeners, on another version: {0}.', count(summary.otherVersion)),
   silence(summary)?.message,
   summary.awaitsReconnects && t('A server is starting, stopping or behind, so listeners may be missing.'),
 ].filter(Boolean).join(' ');

@@ -3,7 +3,7 @@
 
 // The map of many services and their subscriptions, on which the page Dependencies opens.
 import { html, useMemo, useRef, useState } from './preact.js';
-import { lookUp } from './api.js';
+import { call } from './api.js';
 import { Arrow, Card, Gaps, NodeLink, useWidth } from './graph-drawing.js';
 import { layOutMap } from './graph-map-layout.js';
 import { graphHref, health, keyOf } from './graph-nodes.js';
@@ -33,9 +33,9 @@ async function loadGraphs(text, isWanted) {
   const graphs = [];
   if (text) await new Promise((resolve) => { setTimeout(resolve, TYPING_MS); });
   const { services = [], total = 0 } = isWanted()
-    ? await lookUp('Registry/Search', { text, namespace: namespace(), pageSize: MAX_SERVICES }) : {};
+    ? await call('Registry/Search', { text, namespace: namespace(), pageSize: MAX_SERVICES }) : {};
   for (const { summary: { service } } of services) {
-    if (isWanted()) graphs.push(await lookUp('Dependencies/GetDependencies', { service }));
+    if (isWanted()) graphs.push(await call('Dependencies/GetDependencies', { service }));
   }
   return { graphs, total };
 }

@@ -231,7 +231,7 @@ export function Commands() {
   const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...(user ? ['--user', user] : [])];
   const line = (words) => words.map(quote).join(' ');
   const command = (method, request) => commands[method]?.(request) || ['call', method, JSON.stringify(request)];
-  return html`<details class="card"><summary>${t('The same on the command line')}</summary>
+  return calls.size > 0 && html`<details class="card"><summary>${t('The same on the command line')}</summary>
     ${isSignOn && html`<pre>${line(['roster', 'login', '--sso', provider, ...options])}</pre>`}
     ${[...calls].map(([method, request]) => html`<pre key=${method}>${line(['roster', ...command(method, request), ...options])}</pre>`)}
     <p class="soft">${t('With curl:')}</p>
