@@ -76,7 +76,7 @@ class ArchiveIT {
             assertThat(Packages.run(folder, roster + "services").succeeded()).contains("orders");
             assertThat(Packages.run(folder, roster + "--version").succeeded())
                     .isEqualTo("Roster " + Files.readString(folder.resolve(HOME + "/VERSION")));
-            assertThat(server.output()).noneMatch(line -> line.contains("half the time"));
+            assertThat(server.output()).noneMatch(line -> line.contains("halve the startup time"));
         }
     }
 
@@ -98,8 +98,8 @@ class ArchiveIT {
 
     @ParameterizedTest
     @CsvSource({
-        "export XDG_CACHE_HOME=/dev/null, expected: a writable directory",
-        "truncate -s 100 roster-*/lib/roster-server.jar, CDS training has failed"
+        "export XDG_CACHE_HOME=/dev/null, Set XDG_CACHE_HOME to a writable directory",
+        "truncate -s 100 roster-*/lib/roster-server.jar, Creating the CDS archives failed"
     })
     void aTrainingThatWasAskedForReportsItsFailure(String obstacle, String error) throws Exception {
         Packages.Result result = Packages.run(folder, obstacle + "; " + HOME + "/bin/roster --train-cds");
@@ -209,6 +209,6 @@ class ArchiveIT {
         Packages.Result result = Packages.run(folder, makeJava + "; JAVA_HOME=$PWD/old " + HOME + "/bin/roster server");
 
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.output()).hasLineCount(1).contains("expected: Java 17 or newer");
+        assertThat(result.output()).hasLineCount(1).contains("Roster needs Java 17 or newer");
     }
 }

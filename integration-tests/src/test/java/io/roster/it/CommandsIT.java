@@ -81,8 +81,8 @@ class CommandsIT {
             assertThat(ok(server, "status")).containsPattern("Instances +1 healthy");
             assertThat(run(server, Map.of(), "deregister", "orders", "10.0.0.1:8080")
                             .output())
-                    .contains("a connected program keeps it registered");
-            assertThat(ok(server, "subscribers", "orders")).contains("1 of 1 subscribers have it", "basket", "has it");
+                    .contains("a connected client keeps it registered");
+            assertThat(ok(server, "subscribers", "orders")).contains("): 1 of 1", "basket", "confirmed");
             Path watched = folder.resolve("watched");
             Process watch = command(server, Map.of(), "watch", "orders")
                     .redirectOutput(watched.toFile())
@@ -107,14 +107,14 @@ class CommandsIT {
                             .asInt())
                     .isEqualTo(1);
             assertThat(ok(server, "members")).contains("belongs to no cluster");
-            assertThat(ok(server, "held")).startsWith("SERVICE");
+            assertThat(ok(server, "held")).startsWith("NAMESPACE");
         }
     }
 
     @Test
     void theCommandServerStartsAServerWithTheClassArchive() throws Exception {
         assertThat(outputUntil("serves on 127.0.0.1: main port", ROSTER.toString(), "server"))
-                .doesNotContain("half the time", "warning");
+                .doesNotContain("halve the startup time", "warning");
         outputUntil(
                 "with the JVM option -XX:SharedArchiveFile=",
                 ServerProcess.java(),
@@ -145,7 +145,9 @@ class CommandsIT {
         try (TestServer server = TestServer.start()) {
             Result unknown = run(server, Map.of(), "drain", "orders", "10.0.0.9:80");
             assertThat(unknown.code()).isEqualTo(1);
-            assertThat(unknown.output()).startsWith("roster: not found: ").hasLineCount(1);
+            assertThat(unknown.output())
+                    .startsWith("roster: Service orders was not found in namespace public.")
+                    .hasLineCount(1);
             Result malformed = run(server, Map.of(), "explain", "orders", "somewhere");
             assertThat(malformed.output()).contains("expected: IP:PORT");
             Result unreachable = run(server, Map.of("ROSTER_SERVER", "127.0.0.1:1"), "services");
@@ -163,7 +165,7 @@ class CommandsIT {
                     "deregister a 10.0.0.9:80")) {
                 Result result = run(server, Map.of(), missing.split(" ", -1));
                 assertThat(result.code()).as(missing).isEqualTo(1);
-                assertThat(result.output()).contains("roster: not found: ");
+                assertThat(result.output()).contains(" a was not found in namespace public.");
             }
         }
     }

@@ -61,7 +61,7 @@ class ProblemsTest extends Sites {
     private static void awaitUnavailable(Site site) {
         awaitProblem(
                 site,
-                "no healthy instance for subscribers of db -n test",
+                "db (namespace test) has subscribers, but no healthy instance",
                 "roster_service_unavailable{service_group=\"DEFAULT_GROUP\",service_name=\"db\",service_namespace=\"test\"}");
     }
 
@@ -148,8 +148,8 @@ class ProblemsTest extends Sites {
                     .next();
         }
         assertThat(members.get(0).roster("status"))
-                .containsOnlyOnce("of s100")
-                .contains("of s199", "more services")
+                .containsOnlyOnce("s100 (namespace")
+                .contains("s199 (namespace", "more services")
                 .doesNotContain("s200");
         assertThat(metrics(failing))
                 .contains("roster_unavailable_services 101.0", "s199")

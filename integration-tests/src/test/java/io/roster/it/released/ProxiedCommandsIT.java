@@ -36,8 +36,9 @@ class ProxiedCommandsIT {
                         .as(line)
                         .doesNotContain("cannot reach the server", "HTTP status", "nothing at this path");
                 // Some lines are wrong on purpose. Only the server sends these codes.
-                boolean isRejected =
-                        result.errors().matches("(?s).*roster: (not found|failed precondition|invalid argument):.*");
+                boolean isRejected = result.errors()
+                        .matches(
+                                "(?s).*(roster: (not found|failed precondition|invalid argument):|was not found in namespace).*");
                 if (result.exitCode() == 0 || result.output().startsWith("{") || isRejected) {
                     withoutResponse.remove(name);
                 }

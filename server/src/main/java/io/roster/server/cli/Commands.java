@@ -171,7 +171,7 @@ final class Commands {
 
     private static ConfigException unknown(String typed, String suggestion) {
         return new ConfigException("unknown command: " + Text.shown(typed)
-                + (suggestion.isEmpty() ? " (roster help lists them)" : suggestion));
+                + (suggestion.isEmpty() ? ". To list the commands, run roster help" : suggestion));
     }
 
     /** What is wrong with the arguments of a command or of the server, in one line. */

@@ -24,10 +24,13 @@ final class CredentialCommands {
     static List<CommandSpec> specs() {
         return List.of(
                 CommandLineConfig.command(
-                        HASH_PASSWORD, "Reads a password (one line) and prints its hash for the users file."),
+                        HASH_PASSWORD,
+                        "Reads a password from the terminal or standard input, and prints its hash for the users file."),
                 CommandLineConfig.command(
                         NEW_TOKEN, "Prints a new API token and its SHA-256 digest for the users file."),
-                CommandLineConfig.command(NEW_KEY, "Prints a new key for the file of --secret-keys."));
+                CommandLineConfig.command(
+                        NEW_KEY,
+                        "Prints a new encryption key for the file that the server option --secret-keys names."));
     }
 
     /**

@@ -28,9 +28,11 @@ final class DemoCommand {
     static CommandSpec spec() {
         return CommandLineConfig.command(
                         "demo",
-                        "Starts a throw-away server with a sample shop, on loopback. It ignores your variables, settings and data.")
+                        "Starts a temporary server with a sample shop. Only this machine can reach it. It ignores your "
+                                + "ROSTER_ variables, settings and data.")
                 .addOption(CommandLineConfig.option("port", "PORT")
-                        .description("Main port; 0: any free port. Default: 8848, or any free port if that is in use.")
+                        .description(
+                                "The main port, or 0 for any free port. Default: 8848, or any free port if that is in use.")
                         .build());
     }
 
@@ -54,7 +56,10 @@ final class DemoCommand {
         try {
             welcome(chosen == null ? startPreferring(port, demo, out) : demo.start(port), out);
         } catch (BindFailedException busy) {
-            err.printf("roster: port: %s (expected: a free port, with a free one 1000 above it; or --port 0)%n", port)
+            err.printf(
+                            "roster: The demo did not start, because port %s or %s is in use. Choose another port with "
+                                    + "--port, or any free one with --port 0.%n",
+                            port, port + 1_000)
                     .flush();
             return 1;
         } catch (IOException failure) {
@@ -69,7 +74,7 @@ final class DemoCommand {
         try {
             return demo.start(port);
         } catch (BindFailedException busy) {
-            out.printf("Port %s or %s is in use, so the demo takes a free one.%n", port, port + 1_000);
+            out.printf("Port %s or %s is in use, so the demo uses a free port.%n", port, port + 1_000);
             return demo.start(0);
         }
     }
@@ -82,10 +87,10 @@ final class DemoCommand {
         Try this in the console, in the namespace prod:
           - Find out why shipping has no healthy instance, and which services depend on it.
           - Fix payments.yaml, which its application has rejected.
-          - Change pool-size in orders.yaml as a canary: 30 succeeds, and 0 is rolled back.
-          - Preview a drain of zone-b.
+          - Start a canary rollout of orders.yaml: pool-size 30 succeeds, and pool-size 0 is rolled back.
+          - Preview a drain of zone-b, to see what each service would lose.
 
-        Commands work too: roster service list --server %1$s -n prod
+        Or use the command line: roster service list --server %1$s -n prod
         """, Demo.HOST + ':' + port).flush();
     }
 

@@ -75,7 +75,8 @@ public final class Main {
             fail(
                     EXIT_FAILED,
                     Text.shown(unusable.getInput())
-                            + " cannot be opened (expected: a valid path, and a locale such as LC_ALL=C.UTF-8)");
+                            + " cannot be opened, because it is not a valid path in this locale. If it has non-ASCII "
+                            + "characters, set a UTF-8 locale such as LC_ALL=C.UTF-8.");
         } catch (ConfigException unusable) {
             fail(EXIT_INVALID, String.valueOf(unusable.getMessage()));
         }

@@ -30,7 +30,7 @@ final class ProcessArguments {
         // They differ if the launcher has read them from a file.
         if (!asciiOf(typed).equals(asciiOf(decoded))) {
             throw new ConfigException(
-                    "an argument cannot be decoded (expected: UTF-8, and a locale such as LC_ALL=C.UTF-8)");
+                    "An argument cannot be decoded. Pass it in UTF-8, and set a UTF-8 locale such as LC_ALL=C.UTF-8.");
         }
         return typed;
     }

@@ -67,7 +67,8 @@ final class SettingsFile {
 
     private void add(String line, int number, Consumer<String> warnings) throws IOException {
         if (ESCAPES.matcher(line).replaceAll("").contains("\\")) {
-            throw new ConfigException(at(number) + "a single backslash (expected: / or \\\\ in a path)");
+            throw new ConfigException(
+                    at(number) + "a single backslash is not allowed. In a path, write / or \\\\ instead.");
         }
         Properties one = new Properties();
         one.load(new StringReader(line.replaceFirst("^--", "")));

@@ -6,6 +6,7 @@ import static io.roster.server.cli.Reference.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.client.Examples;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,8 +27,10 @@ final class CommandsPage {
     static String text() {
         List<String> shared =
                 rows(ClientCommands.parser("status").getCommandSpec().options(), List.of());
-        List<String> scope =
-                rows(ClientCommands.parser("instances").getCommandSpec().options(), shared);
+        List<String> scope = Stream.of("instances", "clients")
+                .flatMap(name ->
+                        rows(ClientCommands.parser(name).getCommandSpec().options(), shared).stream())
+                .toList();
         List<String> described = Stream.concat(shared.stream(), scope.stream()).toList();
         String variables = ClientCommands.COMMON_OPTIONS.stream()
                 .map(ClientCommands::variable)
@@ -35,41 +38,78 @@ final class CommandsPage {
         String page = """
         # Commands
 
-        `roster help COMMAND` prints the same descriptions. For scripts, see also the [exit codes](exit-codes.md).
+        This page lists every `roster` command with its options and examples. `roster help` prints the overview below, and
+        `roster help COMMAND` prints the section of one command. If you are new to Roster, begin with
+        [First steps](getting-started.md). For scripts, see also the [exit codes](exit-codes.md).
 
         ```text
         %s```
 
         ## Shared options
 
-        Every client command takes these options:
+        Client commands are those that call a running server. They all take these options:
 
         %s
-        A command with `[-n]` or `[-g]` in its synopsis also takes these, unless its own table redefines them:
+        A command with `[-n]`, `[-g]` or `[-A]` in its synopsis also takes these, unless its own table redefines them:
 
         %s
         %s
 
-        An option that has no effect, such as `--weight` with `override --remove`, causes a warning on standard error.
-        With `-o json`, each message is one line; only `roster call` indents its output.
-        Output that cannot be written, as on a full disk, gives exit code 1. The reader of a pipe may stop early.
+        If you give an option that has no effect, such as `--weight` with `override --remove`, the command still runs, and
+        prints a warning on standard error.
+
+        ## Namespaces
+
+        The default namespace depends on what a command does:
+
+        | The command | With `-n` | With only `ROSTER_NAMESPACE` | With neither |
+        |---|---|---|---|
+        | is about one item, such as `service get` or `config put` | that namespace | that namespace | `public` |
+        | lists items, such as `service list`, `config list` or `search` | that namespace | that namespace | all namespaces |
+        | drains or undrains a host, zone or application | that namespace | all namespaces | all namespaces |
+
+        `-A` covers all namespaces even if `ROSTER_NAMESPACE` is set. It cannot be combined with `-n`, and a command about one
+        item rejects it.
+
+        If a service, configuration or instance is not found, the error says where it does exist. It names only namespaces that
+        you may read:
+
+        ```text
+        roster: Service orders was not found in namespace public. It exists in prod and staging; choose one with -n.
+        ```
+
+        ## Output for scripts
+
+        Tables and sentences are for people, and may change between releases. In scripts, use `-o json` or `-o yaml`. Both have
+        the same data, with the field names of the gRPC API.
+
+        - A command may print several responses: one for each page of a long list, or for each change that it follows. In JSON,
+          each response is one line; only `roster call` indents its output. In YAML, each is a document, and `---` separates them.
+        - As usual in the JSON form of Protocol Buffers, fields with their default value are left out, and 64-bit integers such as
+          revisions are strings.
+        - If the output cannot be written, for example on a full disk, the exit code is 1. It is no error if the reader of a
+          pipe, such as `head`, stops early.
 
         ## Files
 
-        - A `FILE` may be a pipe, or `-` for standard input or output. A file of that name is `./-`.
-        - Standard input serves one argument of a command. `--cert -` and `--key -` may share it.
-        - A backup in a pipe needs room for a copy in the temporary directory.
-        - `--exec` needs a regular file, and so does `login` for the paths that it saves.
+        A `FILE` argument may be a regular file, a pipe, or `-` for standard input or output. To name a file that is called `-`,
+        write `./-`. These limits apply to pipes and `-`:
+
+        - Only one argument of a command can read standard input. The exception is `--cert - --key -`, which reads both from it.
+        - A backup that goes through a pipe is first copied to the temporary directory, which needs room for it.
+        - `config get --exec` needs a regular file. So does `login`, because it saves the paths for later commands.
 
         ## Durations, times and addresses
 
-        - A duration is written as `90s`, `1m30s`, `1.5 min` or `PT90S`, with the units `ms`, `s`, `m`, `h` and `d`. An option
-          labelled `SECONDS` or `MINUTES` also takes a bare number. Metadata and health checks take one number and one unit.
-        - A time is written as logs print it: `14:03:12`, `2026-03-01 14:03:12,250`, `2026/03/01 14:03:12`,
-          `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. Without an offset, it is local time.
-          It may also be a date, or an age such as `2h`. `--since` and `--at` warn of a time in the future.
-        - An address is `HOST:PORT` or a URL, with IPv6 in brackets.
-        - Where the locale cannot decode an argument, it is read as UTF-8 or rejected.
+        - Write a duration as `90s`, `1m30s`, `1.5 min` or `PT90S`. The units are `ms`, `s`, `m`, `h` and `d`. An option labelled
+          `SECONDS` or `MINUTES` also takes a number without a unit. In metadata and health checks, a duration must be one number
+          with one unit, such as `90s`.
+        - You can paste a time from a log: `14:03:12`, `2026-03-01 14:03:12,250`, `2026/03/01 14:03:12`,
+          `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. A time without an offset is local time. You can also give
+          a date, or an age such as `2h` for two hours ago. `--since` and `--at` warn you if the time is in the future.
+        - Write an address as `HOST:PORT` or as a URL. Put an IPv6 address in brackets: `[2001:db8::7]:8080`.
+        - If the locale cannot decode an argument, as with Chinese text under `LC_ALL=C`, Roster reads it as UTF-8. If that fails
+          too, it rejects the argument.
 
         ## Client commands
         %s
@@ -82,12 +122,17 @@ final class CommandsPage {
         | `roster completion [SHELL]` | Prints the completion script for bash (default), zsh or fish. |
         | `roster version` | Prints the version. |
         | `roster help [COMMAND]` | Lists the commands, or describes one. |
-        %s""".formatted(
+
+        %s%s""".formatted(
                         Help.overview(),
                         HEADER + String.join("", shared),
                         HEADER + String.join("", scope),
                         wrapped(variables),
                         sections(clientCommands().stream(), described),
+                        examples(Stream.of("server", "logout", "completion", "version", "help")
+                                        .flatMap(name -> Examples.of(name).stream())
+                                        .toList())
+                                .stripLeading(),
                         sections(
                                 Stream.of(List.of(DemoCommand.spec()), DataCommands.specs(), CredentialCommands.specs())
                                         .flatMap(List::stream),
@@ -121,13 +166,19 @@ final class CommandsPage {
         spec.positionalParameters()
                 .forEach(each ->
                         text.append(' ').append(each.arity().min() == 0 ? '[' + label(each) + ']' : label(each)));
-        Stream.of("-n", "-g").filter(spec.optionsMap()::containsKey).forEach(each -> text.append(" [" + each + ']'));
+        Stream.of("-n", "-g", "-A")
+                .filter(spec.optionsMap()::containsKey)
+                .forEach(each -> text.append(" [" + each + ']'));
         text.append("`: ").append(String.join(" ", spec.usageMessage().description()));
         Stream.of(spec.aliases()).forEach(alias -> text.append(" Alias: `" + alias + "`."));
         String rows = String.join("", rows(spec.positionalParameters(), described))
                 + String.join("", rows(spec.options(), described));
         return "\n### " + spec.name() + "\n\n" + wrapped(withCode(text.toString())) + '\n'
-                + (rows.isEmpty() ? "" : '\n' + HEADER + rows);
+                + (rows.isEmpty() ? "" : '\n' + HEADER + rows) + examples(Examples.of(spec.name()));
+    }
+
+    private static String examples(List<Examples.Example> examples) {
+        return "\n```shell\n" + Examples.script(examples) + "```\n";
     }
 
     private static List<String> rows(List<? extends ArgSpec> arguments, List<String> described) {
@@ -148,7 +199,7 @@ final class CommandsPage {
 
     /** Marks options and variables as code. */
     private static String withCode(String text) {
-        return text.replaceAll("(?<= )(-o json|drain --dry-run|--?[a-z][a-z-]*|(ROSTER_|\\$)[A-Z_]+)", "`$1`");
+        return text.replaceAll("(?<= )(-o json|-A|drain --dry-run|--?[a-z][a-z-]*|(ROSTER_|\\$)[A-Z_]+)", "`$1`");
     }
 
     private static String wrapped(String paragraph) {

@@ -71,7 +71,7 @@ class DemoTest {
 
     @Test
     void aBusyDefaultPortIsReported() {
-        assertThat(printed.toString()).contains("is in use, so the demo takes a free one");
+        assertThat(printed.toString()).contains("is in use, so the demo uses a free port");
     }
 
     @Test
@@ -146,7 +146,7 @@ class DemoTest {
         try {
             assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
             assertThat(process.exitValue()).isEqualTo(1);
-            assertThat(firstLine(process)).startsWith("roster: port: " + port);
+            assertThat(firstLine(process)).startsWith("roster: The demo did not start, because port " + port);
             assertThat(folder).isEmptyDirectory();
         } finally {
             process.destroyForcibly();

@@ -20,16 +20,28 @@ final class ExitCodesPage {
         return """
         # Exit codes
 
-        Exit codes are stable across releases. Errors and warnings go to standard error; a warning never changes the code.
-        The `roster` script exits with 1 if Java is missing or too old.
+        Use the exit code to decide what a script or a supervisor does next. Exit codes are stable across releases, while the
+        wording of messages may change. Errors and warnings go to standard error, and a warning never changes the exit code.
+
+        For example, this step of a pipeline tells a difference from a failure:
+
+        ```shell
+        status=0
+        roster config apply config/prod -n prod --dry-run || status=$?
+        case $status in
+          0) echo "prod matches the files" ;;
+          3) echo "prod differs from the files" ;;
+          *) exit "$status" ;;
+        esac
+        ```
 
         ## Commands
 
         | code | meaning |
         |---|---|
         | 0 | Success. |
-        | %s | The command failed: it or one of its values was rejected, the server is unreachable, or the named item does not exist. |
-        | %s | Usage error such as an unknown option, or a local command such as `backup` cannot use its files. |
+        | %s | The command failed: a value or the request was rejected, the server is unreachable, or the item does not exist. The `roster` script also exits with 1 if Java is missing or too old. |
+        | %s | The command was used wrongly, for example with an unknown option. Or a local command such as `backup` cannot use its files. |
         | %s | The command worked and found something that needs attention. |
 
         These [commands](commands.md) report their result in the exit code:
@@ -37,8 +49,8 @@ final class ExitCodesPage {
         | command | code | if |
         |---|---|---|
         %s
-        `why`, `callers`, `unused`, `addresses` and `versions` print a partial result and exit with 1 if a cluster member does
-        not respond.
+        If a cluster member does not respond, `why`, `callers`, `unused`, `addresses` and `versions` print what the other members
+        know, and exit with 1. Run the command again when all members are up.
 
         ## Server
 
@@ -49,7 +61,7 @@ final class ExitCodesPage {
         | %s | A port is in use, or the data directory is not writable, is damaged, or belongs to a newer version or another product. |
         | %s | A [setting](server-settings.md) is invalid, or names a file that cannot be used. |
         | %s | The server ran out of memory. It exits so that a supervisor can restart it. |
-        | %s | The server shut down after SIGTERM. `--shutdown-grace` limits how long that takes, plus `--leave-grace` in a cluster. |
+        | %s | The server shut down after SIGTERM. The shutdown takes at most `--shutdown-grace`, plus `--leave-grace` in a cluster. |
         """.formatted(
                         constant("cli.client.common.ServerCommand", "EXIT_REFUSED"),
                         constant("cli.Main", "EXIT_INVALID"),

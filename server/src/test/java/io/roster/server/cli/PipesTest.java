@@ -194,7 +194,7 @@ class PipesTest {
         Result result = commands.run(line + " --token-file=- <admin.token");
 
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("standard input is needed twice");
+        assertThat(result.err()).contains("Two arguments would read standard input");
     }
 
     @Test

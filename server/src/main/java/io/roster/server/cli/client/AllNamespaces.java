@@ -25,6 +25,7 @@ final class AllNamespaces {
             "secret reseal",
             "drain",
             "undrain",
+            // Fixed text: the name of a released command.
             "rehearse stop",
             "held",
             "why",

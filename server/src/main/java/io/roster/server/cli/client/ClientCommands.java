@@ -83,6 +83,7 @@ public final class ClientCommands {
         ALL.put("deregister", DeregisterCommand.class);
         ALL.put("drain", DrainCommands.Drain.class);
         ALL.put("undrain", DrainCommands.Undrain.class);
+        // Fixed text: the name of a released command.
         ALL.put("rehearse stop", DrainCommands.Rehearse.class);
         ALL.put("service set", ServiceCommands.SetRules.class);
         ALL.put("service delete", ServiceCommands.Delete.class);

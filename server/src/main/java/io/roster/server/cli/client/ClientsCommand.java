@@ -18,10 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code clients}. */
-@Command(description = "Lists the clients of all servers, or shows one of them.")
+@Command(
+        description =
+                "Lists the clients of all servers. With an ID, shows what that client has registered and subscribes to.")
 final class ClientsCommand extends ServerCommand {
 
-    @Parameters(arity = "0..1", paramLabel = "ID", description = "The id of one client.")
+    @Parameters(arity = "0..1", paramLabel = "ID", description = "The ID of one client, from the list.")
     private String id = "";
 
     @Override
@@ -81,8 +83,9 @@ final class ClientsCommand extends ServerCommand {
         detail.getRegistrationsList()
                 .forEach(each -> table.row(
                         "Registered",
-                        ServiceArgument.text(each.getService()) + ' ' + Table.address(each.getInstance())));
-        detail.getSubscriptionsList().forEach(each -> table.row("Subscribed", ServiceArgument.text(each.getService())));
+                        Table.address(each.getInstance()) + " in " + ServiceArgument.label(each.getService())));
+        detail.getSubscriptionsList()
+                .forEach(each -> table.row("Subscribed", ServiceArgument.label(each.getService())));
         table.print(out);
     }
 

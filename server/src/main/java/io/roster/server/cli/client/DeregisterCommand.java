@@ -18,7 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code deregister}. */
-@Command(description = "Deregisters an instance that is persistent or has a lease (is kept alive by heartbeats).")
+@Command(
+        description = "Deregisters an instance that is persistent or is kept alive by heartbeats. An instance of a "
+                + "connected client cannot be deregistered: use roster drain for it.")
 final class DeregisterCommand extends ServerCommand {
 
     @Mixin
@@ -75,6 +77,7 @@ final class DeregisterCommand extends ServerCommand {
             }
         }
         throw new CommandException(
-                "a connected program keeps it registered; stop that, or try: roster drain " + instance.text(key));
+                "The instance was not deregistered, because a connected client keeps it registered. Stop that "
+                        + "client, or take the instance out of traffic with: roster drain " + instance.text(key));
     }
 }

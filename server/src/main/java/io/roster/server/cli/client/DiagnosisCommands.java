@@ -135,7 +135,10 @@ final class DiagnosisCommands {
         }
     }
 
-    @Command(description = "Lists the consumers of a service: the applications that subscribe to it.")
+    @Command(
+            description =
+                    "Lists the consumers of a service: the applications that subscribe to it, by host. To check whether "
+                            + "they have its current instance list, use roster subscribers.")
     static final class Callers extends ServerCommand {
 
         @Mixin
@@ -160,7 +163,7 @@ final class DiagnosisCommands {
                             orDash(each.getServer())));
             print(answer, table, out);
             if (answer.hasPolledAgoMs() && !isJson()) {
-                out.println("It is polled, last " + Table.duration(answer.getPolledAgoMs())
+                out.println("The service was last polled " + Table.duration(answer.getPolledAgoMs())
                         + " ago. Consumers that only poll or use DNS are not listed.");
             }
             requireComplete(answer.getProblem());
@@ -187,48 +190,50 @@ final class DiagnosisCommands {
             long ms = time.durationMs("--for");
             ListUnusedResponse answer = server.diagnosis()
                     .listUnused(ListUnusedRequest.newBuilder().setUnusedMs(ms).build());
-            Table table = new Table("SERVICE", "FINDING");
+            Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "FINDING");
             answer.getMissingList()
-                    .forEach(each -> table.row(
-                            ServiceArgument.text(each.getService()),
+                    .forEach(each -> table.serviceRow(
+                            each.getService(),
                             "has never existed; subscribed by " + text(each.getCallersList())
                                     + (each.hasSimilar()
-                                            ? " (did you mean: " + ServiceArgument.text(each.getSimilar()) + "?)"
+                                            ? "; did you mean " + ServiceArgument.label(each.getSimilar()) + '?'
                                             : "")));
             String since = answer.getUnusedMs() < ms
-                    ? "since the start of a server " + Table.duration(answer.getUnusedMs()) + " ago"
+                    ? "since a server started " + Table.duration(answer.getUnusedMs()) + " ago"
                     : "for " + time;
-            answer.getUnusedList()
-                    .forEach(each -> table.row(ServiceArgument.text(each), "no subscriber and no query " + since));
+            answer.getUnusedList().forEach(each -> table.serviceRow(each, "no subscriber and no query " + since));
             print(answer, table, out);
             requireComplete(answer.getProblem());
             if (answer.getMissingCount() + answer.getUnusedCount() > 0) {
-                throw CommandException.found(
-                        answer.getMissingCount() + " missing, " + answer.getUnusedCount() + " unused");
+                throw CommandException.found("Found " + Table.count(answer.getMissingCount(), "missing service")
+                        + " and " + Table.count(answer.getUnusedCount(), "unused service") + '.');
             }
         }
     }
 
     @Command(
-            description = "Lists registered addresses that accept no connections, or differ from those of their "
-                    + "clients. Exits with 3 if an address looks wrong.")
+            description = "Lists registered addresses that accept no connections, or that differ from the address "
+                    + "that their client connects from. Exits with 3 if an address looks wrong.")
     static final class Addresses extends ServerCommand {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
             CheckAddressesResponse answer =
                     server.diagnosis().checkAddresses(CheckAddressesRequest.getDefaultInstance());
-            Table table = new Table("SERVICE", "INSTANCE", "PROBLEM");
-            answer.getAddressesList()
-                    .forEach(each -> table.row(
-                            each.getSharedBy() > 0 ? "-" : ServiceArgument.text(each.getService()),
-                            each.getSharedBy() > 0 ? "-" : Table.address(each.getInstance()),
-                            each.getText()));
+            Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "INSTANCE", "PROBLEM");
+            answer.getAddressesList().forEach(each -> {
+                if (each.getSharedBy() > 0) {
+                    table.row("-", "-", "-", "-", each.getText());
+                } else {
+                    table.serviceRow(each.getService(), Table.address(each.getInstance()), each.getText());
+                }
+            });
             print(answer, table, out);
             requireComplete(answer.getProblem());
             if (answer.getAddressesList().stream().anyMatch(each -> each.getSharedBy() == 0)) {
                 throw CommandException.found(
-                        "to correct an address: roster service set SERVICE --addresses IP=connection");
+                        "Some addresses look wrong. To replace one with the address that its client connects from, run "
+                                + "roster service set SERVICE --addresses IP=connection");
             }
         }
     }
@@ -256,7 +261,8 @@ final class DiagnosisCommands {
             }
             requireComplete(answer.getProblem());
             if (answer.getVersionsList().stream().anyMatch(each -> each.getFaultsCount() > 0)) {
-                throw CommandException.found("some clients have known faults");
+                throw CommandException.found(
+                        "Some clients use a library with a known bug. Upgrade them to the fixed version.");
             }
         }
     }

@@ -34,7 +34,8 @@ final class InstanceArgument {
             names = "--cluster",
             paramLabel = "NAME",
             description =
-                    "The cluster of the instance. Default: DEFAULT or, except for register, the only one with this address.")
+                    "The cluster of the instance within its service. Default: the cluster in which this address is "
+                            + "registered; for a new instance, DEFAULT.")
     private String cluster = "";
 
     ServiceRef service() {
@@ -90,7 +91,7 @@ final class InstanceArgument {
         }
         if (clusters.size() > 1) {
             throw new CommandException(Table.address(key) + " is in the clusters " + String.join(", ", clusters)
-                    + " (expected: --cluster)");
+                    + ". Choose one with --cluster.");
         }
         return key.toBuilder().setCluster(clusters.get(0)).build();
     }

@@ -42,10 +42,10 @@ final class NamespaceCommands {
 
     @Command(description = "Creates a namespace, or changes its name, description and parent.")
     static final class Create extends ServerCommand {
-        @Parameters(paramLabel = "NAMESPACE", description = "The namespace id that applications use.")
+        @Parameters(paramLabel = "NAMESPACE", description = "The namespace ID that applications use.")
         private String id = "";
 
-        @Option(names = "--name", paramLabel = "TEXT", description = "The display name. Default: the id.")
+        @Option(names = "--name", paramLabel = "TEXT", description = "The display name. Default: the ID.")
         private String name = "";
 
         @Option(names = "--description", paramLabel = "TEXT", description = "A description of the namespace.")
@@ -74,15 +74,16 @@ final class NamespaceCommands {
 
     @Command(
             description =
-                    "Deletes an empty namespace. If clients still use it, names them and, on a terminal, asks first.")
+                    "Deletes an empty namespace. If clients still use it, the command lists them first, and asks for "
+                            + "confirmation on a terminal.")
     static final class Delete extends ServerCommand {
 
-        @Parameters(paramLabel = "NAMESPACE", description = "The namespace id.")
+        @Parameters(paramLabel = "NAMESPACE", description = "The namespace ID.")
         private String id = "";
 
         @Option(
                 names = {"-y", "--yes"},
-                description = "Do not ask; name the clients after the deletion.")
+                description = "Do not ask for confirmation. Clients that still use it are listed afterwards.")
         private boolean isConfirmed;
 
         @Override
@@ -127,7 +128,7 @@ final class NamespaceCommands {
                         + detail("configuration", each.getConfig()) + detail("server", each.getServer()));
             }
             if (use.getOmitted() > 0) {
-                invocation.warn(id + " is used by " + use.getOmitted() + " more clients");
+                invocation.warn(id + " is used by " + Table.count(use.getOmitted(), "more client"));
             }
             if (!use.getProblem().isEmpty()) {
                 invocation.warn(id + " may have unknown clients: " + use.getProblem());

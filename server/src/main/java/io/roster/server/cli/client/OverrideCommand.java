@@ -23,7 +23,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code override}. */
-@Command(description = "Overrides registered values of an instance, or removes the override.")
+@Command(
+        description = "Overrides the weight, metadata or enabled state that an instance has registered, or removes the "
+                + "override.")
 final class OverrideCommand extends ServerCommand {
 
     @Mixin
@@ -33,10 +35,13 @@ final class OverrideCommand extends ServerCommand {
             names = "--enabled",
             arity = "1",
             paramLabel = "BOOLEAN",
-            description = "Whether consumers get the instance.")
+            description = "false hides the instance from consumers; true shows it.")
     private @Nullable Boolean isEnabled;
 
-    @Option(names = "--weight", paramLabel = "WEIGHT", description = "0 to 10,000.")
+    @Option(
+            names = "--weight",
+            paramLabel = "WEIGHT",
+            description = "Its relative share of the traffic, from 0 to 10,000.")
     private @Nullable Double weight;
 
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")
@@ -58,7 +63,8 @@ final class OverrideCommand extends ServerCommand {
             out.println(
                     isJson()
                             ? "{}"
-                            : "The registered values apply again, unless its host, zone or application is drained.");
+                            : "Override removed. The registered values apply again, unless the instance's host, zone "
+                                    + "or application is drained.");
             return;
         }
         List<String> clusters = InstanceArgument.clustersWithInherited(server, instance.service(), instance.key());
@@ -71,7 +77,8 @@ final class OverrideCommand extends ServerCommand {
         Optional.ofNullable(weight).ifPresent(request::setWeight);
         InstanceOverride override = server.operator().setOverride(request.build());
         if (!InstanceArgument.isAmong(key, clusters)) {
-            invocation.warn("found no instance " + instance.text(key) + "; the override applies once it registers");
+            invocation.warn("found no instance " + Table.address(key) + " of "
+                    + ServiceArgument.label(instance.service()) + "; the override applies once it registers");
         }
         if (override.getDrainsCount() > 0) {
             invocation.warn(

@@ -15,9 +15,8 @@ final class PropagationText {
     private PropagationText() {}
 
     static void print(Propagation propagation, PrintWriter out) {
-        out.println("revision " + propagation.getRevision() + ": "
-                + (propagation.getSubscribers() - propagation.getBehind())
-                + " of " + propagation.getSubscribers() + " subscribers have it"
+        out.println("Subscribers with the current instance list (revision " + propagation.getRevision() + "): "
+                + (propagation.getSubscribers() - propagation.getBehind()) + " of " + propagation.getSubscribers()
                 + (propagation.getProblem().isEmpty() ? "" : "; " + Table.printable(propagation.getProblem())));
         if (propagation.getProgressCount() == 0) {
             return;
@@ -44,12 +43,12 @@ final class PropagationText {
 
     private static String state(SubscriberProgress.State state) {
         return switch (state) {
-            case STATE_CONFIRMED -> "has it";
-            case STATE_SENT -> "was sent it";
-            case STATE_UNCONFIRMED -> "was sent it, has not confirmed it";
-            case STATE_SLOW -> "does not read";
-            case STATE_STARTUP_GRACE -> "waits for the end of startup grace";
-            case STATE_DISCONNECTED -> "has lost its connection";
+            case STATE_CONFIRMED -> "confirmed";
+            case STATE_SENT -> "sent (this client cannot confirm)";
+            case STATE_UNCONFIRMED -> "sent, not confirmed yet";
+            case STATE_SLOW -> "not sent (slow consumer)";
+            case STATE_STARTUP_GRACE -> "waiting for the startup grace to end";
+            case STATE_DISCONNECTED -> "disconnected";
             case STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
     }

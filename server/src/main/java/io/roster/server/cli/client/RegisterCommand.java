@@ -17,13 +17,17 @@ import picocli.CommandLine.Option;
 /** The command {@code register}. */
 @Command(
         description =
-                "Registers a persistent instance: it stays until it is deregistered, and the server checks its port.")
+                "Registers a persistent instance, such as a database. It stays until you deregister it, and the server "
+                        + "checks its health by connecting to its port.")
 final class RegisterCommand extends ServerCommand {
 
     @Mixin
     private final InstanceArgument instance = new InstanceArgument();
 
-    @Option(names = "--weight", paramLabel = "WEIGHT", description = "0 to 10,000. Default: 1.")
+    @Option(
+            names = "--weight",
+            paramLabel = "WEIGHT",
+            description = "Its relative share of the traffic, from 0 to 10,000. Default: 1.")
     private double weight = 1;
 
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")

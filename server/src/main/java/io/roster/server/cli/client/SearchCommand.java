@@ -5,6 +5,7 @@ package io.roster.server.cli.client;
 import io.roster.proto.v1.FoundService;
 import io.roster.proto.v1.SearchRequest;
 import io.roster.proto.v1.SearchResponse;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.GroupFilter;
@@ -29,7 +30,7 @@ final class SearchCommand extends ServerCommand {
 
     @Option(
             names = "--problems",
-            description = "Only instances that are unhealthy or disabled, or whose clients are lost.")
+            description = "Only instances that are unhealthy or disabled, or whose clients have lost their connection.")
     private boolean hasProblems;
 
     @Mixin
@@ -37,7 +38,7 @@ final class SearchCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) {
-        Table table = new Table("SERVICE", "HEALTHY", "INSTANCE", "APP", "PROBLEM");
+        Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "HEALTHY", "INSTANCE", "APP", "PROBLEM");
         for (SearchResponse page : pages(
                 server,
                 SearchRequest.newBuilder()
@@ -71,15 +72,16 @@ final class SearchCommand extends ServerCommand {
 
     private static void add(FoundService found, Table table) {
         ServiceSummary summary = found.getSummary();
-        String service = ServiceArgument.text(summary.getService());
+        ServiceRef service = summary.getService();
         String healthy = summary.getHealthyInstances() + " of " + summary.getInstances();
         found.getInstancesList()
-                .forEach(each ->
-                        table.row(service, healthy, Table.address(each.getKey()), each.getApp(), each.getProblem()));
+                .forEach(each -> table.serviceRow(
+                        service, healthy, Table.address(each.getKey()), each.getApp(), each.getProblem()));
         if (found.getInstancesCount() == 0) {
-            table.row(service, healthy, "", "", "");
+            table.serviceRow(service, healthy, "", "", "");
         } else if (found.getMatching() > found.getInstancesCount()) {
-            table.row(service, healthy, "and " + (found.getMatching() - found.getInstancesCount()) + " more", "", "");
+            table.serviceRow(
+                    service, healthy, "and " + (found.getMatching() - found.getInstancesCount()) + " more", "", "");
         }
     }
 }

@@ -94,7 +94,8 @@ final class ServiceCommands {
         @Option(
                 names = "--addresses",
                 paramLabel = "RULES",
-                description = "Replaces wrong addresses, such as 172.17.0.0/16=connection or 10.0.0.7=10.1.0.7.")
+                description = "Correct wrong registered addresses. 10.0.0.7=10.1.0.7 replaces one address; "
+                        + "172.17.0.0/16=connection uses the address that the client connects from.")
         private @Nullable String addresses;
 
         @Option(

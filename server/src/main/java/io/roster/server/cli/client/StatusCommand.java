@@ -33,32 +33,35 @@ final class StatusCommand extends ServerCommand {
         table.row(
                 "Cluster",
                 members.getMembersCount() == 0
-                        ? "none"
-                        : all.getServers() + " of " + members.getMembersCount() + " servers answer");
-        table.row("Durable log", MembersCommand.text(members.getDurableLog()));
+                        ? "none (standalone)"
+                        : all.getServers() + " of " + members.getMembersCount() + " servers respond");
+        table.row("Raft log", MembersCommand.text(members.getDurableLog()));
         table.row("Services", all.getServices());
         table.row(
                 "Instances",
                 all.getHealthyInstances() + " healthy"
-                        + (unhealthy == 0 ? "" : ", " + unhealthy + " unhealthy (roster search --problems)"));
-        table.row("Clients", all.getClients() + " with " + all.getSubscriptions() + " subscriptions");
+                        + (unhealthy == 0
+                                ? ""
+                                : ", " + unhealthy + " unhealthy (list them with roster search --problems)"));
+        table.row("Clients", all.getClients() + " with " + Table.count(all.getSubscriptions(), "subscription"));
         if (all.getConfirmedDeregistrations() + all.getUnconfirmedDeregistrations() > 0) {
             table.row(
                     "Deregistrations",
                     all.getConfirmedDeregistrations() + " confirmed by all subscribers, "
-                            + all.getUnconfirmedDeregistrations() + " not");
+                            + all.getUnconfirmedDeregistrations() + " not confirmed");
         }
         if (all.getSupersededStreams() + all.getExpiredStreams() > 0) {
             table.row(
                     "Outdated logins",
-                    all.getSupersededStreams() + " streams with a former password or key (roster user revoke), "
+                    Table.count(all.getSupersededStreams(), "stream")
+                            + " with a former password or key (close with roster user revoke), "
                             + all.getExpiredStreams() + " with an expired login");
         }
         if (all.getHeldRemovals() > 0) {
-            table.row("Held removals", all.getHeldRemovals() + " (roster held)");
+            table.row("Suspended evictions", all.getHeldRemovals() + " (list them with roster held)");
         }
         if (all.getPlainTextClientsCount() > 0) {
-            table.row("Plain text", String.join(", ", all.getPlainTextClientsList()));
+            table.row("Clients without TLS", String.join(", ", all.getPlainTextClientsList()));
         }
         StatusProblems.addTo(table, all, members);
         print(all, table, out);
@@ -67,7 +70,9 @@ final class StatusCommand extends ServerCommand {
                 ? all.getProblemReport().getOlderMembersList()
                 : List.of(server.address().hostPort());
         if (!older.isEmpty()) {
-            invocation.warn("older releases report no problems: " + String.join(", ", older));
+            invocation.warn(
+                    "problems may be missing, because these servers run an older release that does not report them: "
+                            + String.join(", ", older));
         }
     }
 }

@@ -34,13 +34,15 @@ final class StatusProblems {
             table.row("Remedy", advice.remedy());
         }
         for (ServiceRef service : report.getUnavailableServicesList()) {
-            table.row("Problem", "no healthy instance for subscribers of " + ServiceArgument.text(service));
+            table.row("Problem", ServiceArgument.label(service) + " has subscribers, but no healthy instance");
         }
         if (report.getMoreServices()) {
-            table.row("Problem", "more services have no healthy instance for their subscribers");
+            table.row("Problem", "more services have subscribers, but no healthy instance");
         }
         if (report.getUnavailableServicesCount() > 0) {
-            table.row("Remedy", "start an instance, or see why none gets traffic with roster explain SERVICE");
+            table.row(
+                    "Remedy",
+                    "start an instance, or find the cause with roster instances SERVICE and roster explain SERVICE IP:PORT");
         }
         addRejections(table, report);
     }
@@ -80,7 +82,7 @@ final class StatusProblems {
                             + ". Remove a server that will not return "
                             + (members.getChangeable()
                                     ? "with roster members remove"
-                                    : "from --cluster-members, and restart the others in turn"));
+                                    : "from --cluster-members, and restart the others one at a time"));
         } else if (members.getMembersCount() > 0
                 && (lacksLeader || !log.getProblem().isEmpty())) {
             table.row(
@@ -104,7 +106,7 @@ final class StatusProblems {
                         "cannot write all audit events",
                         "free or repair its disk, or find a flood of events with roster audit --kind denied");
             case KIND_SECRETS ->
-                new Advice("cannot decrypt secrets", "put the missing key into the file of its --secret-keys");
+                new Advice("cannot decrypt secrets", "add the missing key to the file that its --secret-keys names");
             case KIND_FILE_RELOAD -> new Advice("has rejected a changed file", "fix the file before the next restart");
             case KIND_IDENTITY_PROVIDER ->
                 new Advice("cannot use an identity provider", "check that it reaches the provider, and " + LOG);

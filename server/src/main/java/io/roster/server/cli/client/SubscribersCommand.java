@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code subscribers}. */
-@Command(description = "Lists the subscribers of a service, and shows whether they have the current list.")
+@Command(
+        description =
+                "Lists the subscribers of a service, and shows whether each has received its current instance list. "
+                        + "To see which applications depend on the service, use roster callers.")
 final class SubscribersCommand extends ServerCommand {
 
     @Mixin

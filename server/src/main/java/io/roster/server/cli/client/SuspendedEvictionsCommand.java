@@ -20,7 +20,9 @@ import picocli.CommandLine.Parameters;
 /** The command {@code held}. */
 @Command(
         description =
-                "Lists the evictions that self-preservation has suspended, or resolves those of one " + "service.")
+                "Lists the evictions that self-preservation has suspended, or resolves those of one service. When "
+                        + "many instances of a service disappear at once, the cause may be a network partition, so they "
+                        + "stay listed.")
 final class SuspendedEvictionsCommand extends ServerCommand {
 
     @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "Only this service. Default: all.")
@@ -68,17 +70,20 @@ final class SuspendedEvictionsCommand extends ServerCommand {
             out.println(json(held, true));
             return;
         }
-        Table table = new Table("SERVICE", "HELD", "ALIVE", "EXPECTED", "KEPT");
+        Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "SUSPENDED", "ALIVE", "EXPECTED", "KEPT");
         held.getHeldRemovalsList()
-                .forEach(each -> table.row(
-                        ServiceArgument.text(each.getService()),
+                .forEach(each -> table.serviceRow(
+                        each.getService(),
                         each.getHeld(),
                         each.getAlive(),
                         each.getExpected(),
                         each.getKept() ? "yes" : "no"));
         table.print(out);
         if (held.getHeldRemovalsCount() > 0) {
-            out.println("EXPECTED is the recent number of instances; it falls to ALIVE as the window passes.");
+            out.println(
+                    "SUSPENDED instances have lost their clients, but are still listed. EXPECTED is the recent number of");
+            out.println(
+                    "instances; it falls to ALIVE during the self-preservation window. To decide now, use --decide.");
         }
     }
 }

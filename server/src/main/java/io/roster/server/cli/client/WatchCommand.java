@@ -43,7 +43,7 @@ final class WatchCommand extends ServerCommand {
                 out.println(json(message, true));
             } else if (message.hasSnapshot()) {
                 out.println(now() + " revision " + message.getSnapshot().getRevision() + ", "
-                        + message.getSnapshot().getInstancesCount() + " instances");
+                        + Table.count(message.getSnapshot().getInstancesCount(), "instance"));
                 if (!isContinued) {
                     listed.clear();
                 }

@@ -40,12 +40,16 @@ public final class ClassArchive {
                 return;
             }
             if (Files.isRegularFile(archive)) {
-                log.info("a start takes half the time with the JVM option -XX:{}={}", OPTION, archive);
+                log.info(
+                        "to halve the startup time, use the CDS archive with the JVM option -XX:{}={}",
+                        OPTION,
+                        archive);
             } else if (!System.getProperty("os.name", "").startsWith("Windows")) {
-                log.info("a start takes half the time with the script roster, after roster --train-cds");
+                log.info(
+                        "to halve the startup time, run roster --train-cds once, and start the server with the roster script");
             }
         } catch (IllegalArgumentException unsupported) {
-            log.debug("this JVM uses no class archive: {}", unsupported.getMessage());
+            log.debug("this JVM uses no CDS archive: {}", unsupported.getMessage());
         }
     }
 }

@@ -61,7 +61,7 @@ public final class OutOfMemoryExit extends TurboFilter implements Thread.Uncaugh
     public void uncaughtException(Thread thread, Throwable failure) {
         check(failure);
         if (thread.isDaemon()) {
-            log.error("the thread {} has ended", thread.getName(), failure);
+            log.error("thread {} was stopped by an uncaught exception", thread.getName(), failure);
         } else {
             // The main thread: the process may end before the log is written.
             failure.printStackTrace();
@@ -109,8 +109,9 @@ public final class OutOfMemoryExit extends TurboFilter implements Thread.Uncaugh
     /** Writes a line to standard error and ends the process at once. Everything it needs exists before. */
     private static final class Halt implements Runnable {
 
-        private final byte[] line = "roster-server: out of memory, the process ends (remedy: a larger -Xmx)\n"
-                .getBytes(StandardCharsets.US_ASCII);
+        private final byte[] line =
+                "roster-server: out of memory, so the server exits. Give it a larger heap with -Xmx.\n"
+                        .getBytes(StandardCharsets.US_ASCII);
         private final FileOutputStream error = new FileOutputStream(FileDescriptor.err);
         private final Runtime runtime = Runtime.getRuntime();
         private final Thread timeout = new Thread(this::haltLater, "roster-halt");

@@ -40,8 +40,9 @@ final class ClientKeys extends X509ExtendedKeyManager {
         }
         return certificate == null
                 ? "it asks for a client certificate; give one with --cert and --key"
-                : "it has ended the connection after it got the client certificate " + certificate
-                        + "; check that its --tls-client-ca has this CA, and that the certificate is for clients";
+                : "it closed the connection after receiving the client certificate " + certificate
+                        + "; check that the server's --tls-client-ca contains the CA of this certificate, and that the "
+                        + "certificate allows client authentication";
     }
 
     @Override

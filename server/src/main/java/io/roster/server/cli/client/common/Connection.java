@@ -109,7 +109,9 @@ public final class Connection implements AutoCloseable {
 
     static String checkedToken(String secret) {
         if (!secret.matches("[!-~]*")) {
-            throw new CommandException("token: it has spaces or other characters that no token has");
+            throw new CommandException(
+                    "The token is not valid: it contains spaces or other characters that no token has. Check that it "
+                            + "was copied correctly.");
         }
         return secret;
     }

@@ -163,8 +163,10 @@ public final class ConnectionOptions {
     private static String password(String user) throws IOException {
         String password = System.getenv(PASSWORD);
         if (password == null && !Terminal.isPresent()) {
-            throw new CommandException("--user: no password (expected: the variable " + PASSWORD + ")");
+            throw new CommandException(
+                    "--user needs a password, but there is no terminal to ask for it. Set the variable " + PASSWORD
+                            + '.');
         }
-        return password == null ? Terminal.password("Password of " + user) : password;
+        return password == null ? Terminal.password("Password for " + user) : password;
     }
 }

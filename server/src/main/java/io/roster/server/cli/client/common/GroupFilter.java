@@ -10,12 +10,12 @@ public final class GroupFilter {
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
-            description = "Only this namespace. Default: all.")
+            description = "Only this namespace. Default: ROSTER_NAMESPACE, else all.")
     public String namespace = "";
 
     @Option(
             names = {"-g", "--group"},
             paramLabel = "NAME",
-            description = "Only this group. Default: all.")
+            description = "Only this group. Default: ROSTER_GROUP, else all.")
     public String group = "";
 }

@@ -54,7 +54,7 @@ public final class InputFile extends FileArgument {
         try (InputStream in = open()) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
-                throw new CommandException(this + " is too long (expected: " + expected + ')');
+                throw new CommandException(this + " is too large (expected: " + expected + ')');
             }
             streamed = isStream() ? bytes : null;
             return bytes;
@@ -80,7 +80,7 @@ public final class InputFile extends FileArgument {
                     .decode(ByteBuffer.wrap(read(ConfigRules.MAX_CONTENT_BYTES)))
                     .toString();
         } catch (CharacterCodingException other) {
-            throw new CommandException(this + " has another encoding (expected: UTF-8)");
+            throw new CommandException(this + " is not valid UTF-8. Convert it to UTF-8 first.");
         }
     }
 
@@ -133,7 +133,7 @@ public final class InputFile extends FileArgument {
             var unused = System.in.read(new byte[0]);
             return System.in;
         } catch (IOException closed) {
-            throw new CommandException("standard input is needed twice; give a file for one of the two");
+            throw new CommandException("Two arguments would read standard input. Give a file for one of them.");
         }
     }
 

@@ -35,7 +35,8 @@ public final class OutputFile extends FileArgument {
     /** Call it before the work for binary data: a terminal cannot show that. */
     public void checkTakesBinary() {
         if (isStandard() && Terminal.isPresent()) {
-            throw new CommandException("standard output is a terminal (expected: a pipe or a file)");
+            throw new CommandException(
+                    "Binary data cannot be written to a terminal. Name a file, or redirect the output.");
         }
     }
 
@@ -126,15 +127,15 @@ public final class OutputFile extends FileArgument {
         }
         String reason = system.getReason();
         if (failure instanceof AccessDeniedException || (reason != null && reason.contains("Read-only"))) {
-            return "no access. A new file is renamed to it, so its directory must be writable.";
+            return "no access. Roster writes a new file and renames it, so the directory must be writable.";
         } else if (reason == null) {
             return PrivateFiles.problem(failure).replace(failure.getMessage() + ": ", "");
         }
         // Only a rename has another file.
         return system.getOtherFile() == null
                 ? reason
-                : reason + ". A new file is renamed to it, which fails if it is mounted on its own, as in a container:"
-                        + " mount its directory instead.";
+                : reason + ". Roster writes a new file and renames it. That fails if the file itself is a mount point,"
+                        + " as in a container: mount its directory instead.";
     }
 
     private void send(Path complete) throws IOException {
@@ -146,7 +147,7 @@ public final class OutputFile extends FileArgument {
         }
         Files.copy(complete, System.out);
         if (System.out.checkError()) {
-            throw new IOException("standard output has not taken all of it");
+            throw new IOException("the data could not be written completely to standard output");
         }
     }
 

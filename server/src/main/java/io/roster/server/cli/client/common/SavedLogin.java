@@ -37,7 +37,7 @@ public record SavedLogin(String server, String authorities, String certificate, 
             }
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new CommandException(
-                    file() + " cannot be read (expected: a new one; run roster logout and roster login)");
+                    file() + " cannot be read. To replace it, run roster logout and then roster login.");
         }
         return new SavedLogin(
                 saved.getProperty("server", ""),

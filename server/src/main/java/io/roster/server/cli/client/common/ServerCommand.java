@@ -115,7 +115,7 @@ public abstract class ServerCommand {
         String detail = cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ')';
         String code = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-            return code + text + "; try: roster login --user NAME, or --sso";
+            return code + text + "; log in with roster login --user NAME, or with roster login --sso";
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return code + text + "; the server may be too old for this command";
@@ -125,7 +125,7 @@ public abstract class ServerCommand {
             return code + text;
         }
         return "cannot reach the server at " + connection.address() + text + detail
-                + (isCut ? "; a server with a certificate needs --tls or --ca" : "");
+                + (isCut ? "; if the server uses TLS, add --tls or --ca" : "");
     }
 
     /** Fails if the answer lacks what some servers of the cluster know. */

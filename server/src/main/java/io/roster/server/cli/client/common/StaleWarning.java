@@ -40,7 +40,7 @@ final class StaleWarning implements ClientInterceptor {
             @Override
             public void onClose(Status status, Metadata trailers) {
                 if (Boolean.parseBoolean(trailers.get(StaleReads.TRAILER)) && hasWarned.compareAndSet(false, true)) {
-                    warn.accept("this may be stale: the member has no quorum or is behind its leader");
+                    warn.accept("this may be stale: the server has no quorum, or has not caught up with the leader");
                 }
                 super.onClose(status, trailers);
             }

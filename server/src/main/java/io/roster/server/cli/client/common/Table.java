@@ -3,6 +3,7 @@
 package io.roster.server.cli.client.common;
 
 import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Prints rows in columns. Used by one thread. */
 public final class Table {
@@ -29,6 +31,18 @@ public final class Table {
         rows.add(Arrays.stream(cells)
                 .map(cell -> printable(String.valueOf(cell)))
                 .toList());
+    }
+
+    /** A row that begins with the columns NAMESPACE, GROUP and SERVICE. */
+    public void serviceRow(ServiceRef service, Object... cells) {
+        row(Stream.concat(
+                        Stream.of(service.getNamespace(), service.getGroup(), service.getName()), Arrays.stream(cells))
+                .toArray());
+    }
+
+    /** A number with its noun, whose plural ends in s: {@code 1 client}, {@code 2 clients}. */
+    public static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** The text without characters that could control the terminal. Clients can register such texts. */
