@@ -45,7 +45,7 @@ assert.ok(lines.some((line) => line.startsWith('它已被摘流') && line.endsWi
 const key = { dataId: 'missing.json' };
 assert.match(await shown(await call('Config/Get', { key })), /^配置 \S*missing.json 不存在$/);
 const invalid = await call('Config/Publish', { key, content: '{', type: 'json' });
-assert.match(await shown(invalid), /^content：第 1 行第 2 列：.*（应为：正确的 json，或强制发布）$/);
+assert.match(await shown(invalid), /^missing.json 不是有效的 JSON：第 1 行第 2 列：.*请修正，或强制发布以跳过此检查。$/);
 
 // Plain text has no code, and a newer member may send an unknown one.
 assert.equal(await shown({ text: 'its weight is 0' }), 'its weight is 0');

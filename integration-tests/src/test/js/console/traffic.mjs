@@ -155,7 +155,7 @@ await click('Publish');
 await page.getByLabel('Canary rollout').check();
 await page.getByLabel('Excluded clients').fill('user:batch');
 await click('Start the rollout');
-await see('no client that it may reach is listening');
+await see('no client that can take part is listening');
 await click('Pause');
 await page.getByRole('button', { name: 'Resume' }).waitFor();
 await open('configs');

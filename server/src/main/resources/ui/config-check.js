@@ -22,11 +22,14 @@ export const Verdict = ({ check }) => html`
   ${check?.checkedAs && html`<p class="good" role="status">${t('The syntax is valid {0}.', check.checkedAs)}</p>`}
   <${Checked} check=${check} />`;
 
+/** The line and the column in an error. @param {Coded} coded */
+const placeIn = (coded) => coded?.arguments?.find(({ code }) => code === 'AT_LINE')?.arguments?.map(({ text }) => text);
+
 /**
- * A failed check with its place. Every release writes that place in the same way.
+ * A failed check with its place. Servers up to release 0.4 have that place only at the start of the message.
  * @param {Error & { coded?: Coded }} error
  */
 export function problemOf({ message, coded }) {
-  const [, line = 0, column = 0] = /^content: line (\d+), column (\d+):/.exec(message) ?? [];
+  const [line = 0, column = 0] = placeIn(coded) ?? /^content: line (\d+), column (\d+):/.exec(message)?.slice(1) ?? [];
   return { text: fromServer(message, coded), line: Number(line), column: Number(column) };
 }

@@ -31,7 +31,7 @@ class RolloutIT {
 
     private static final String GOOD = "good";
     private static final String LOST_CONNECTION = "has lost its connection";
-    private static final String HOW_TO_STOP = "a client that ends without a goodbye counts as crashed,"
+    private static final String HOW_TO_STOP = "a client that exits without a graceful shutdown counts as crashed,"
             + " so close its Roster or Nacos client, deregister it or drain it before it stops";
 
     /** A client that has been healthy with the content for more than 5 s may stop. */
@@ -179,7 +179,7 @@ class RolloutIT {
             shop.resume();
 
             assertThat(awaitPromotion(shop, running.subList(2, 3)).getReason())
-                    .contains("1 of 1 clients stayed healthy");
+                    .contains("the only client stayed healthy");
         });
     }
 
@@ -195,7 +195,7 @@ class RolloutIT {
             job.stop();
             shop.resume();
 
-            assertThat(awaitPromotion(shop, running).getReason()).contains("1 of 1 clients stayed healthy");
+            assertThat(awaitPromotion(shop, running).getReason()).contains("the only client stayed healthy");
             assertThat(job.contents()).containsExactly(STABLE, GOOD);
         });
     }

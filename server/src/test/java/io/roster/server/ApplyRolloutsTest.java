@@ -105,7 +105,7 @@ class ApplyRolloutsTest extends Sites {
         assertThat(run(3, QUICK + " --prune --dry-run"))
                 .containsPattern("new.yaml +add +yes")
                 .containsPattern("quiet.yaml +replace +no")
-                .contains("gone.yaml: a deletion has no rollout");
+                .contains("gone.yaml: a deletion is not rolled out");
         assertThat(run(0, "rollout list --all")).hasLineCount(1);
         assertThat(run(0, QUICK + " --prune -m abc123"))
                 .containsSubsequence("a.yaml: Published for all", "b.yaml: 100 %", "new.yaml: Published for all")

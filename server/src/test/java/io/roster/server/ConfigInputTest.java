@@ -88,7 +88,8 @@ class ConfigInputTest {
                 .contains("not valid yaml: line 1");
         assertThat(get("untyped.yaml").getType()).isEqualTo("text");
 
-        assertThat(put(1, "untyped.yaml", "b: [2")).contains("line 1", "valid yaml, or force");
+        assertThat(put(1, "untyped.yaml", "b: [2"))
+                .contains("line 1", "untyped.yaml is not valid YAML", "publish it anyway with --force");
         assertThat(site.content("untyped.yaml")).isEqualTo(BROKEN);
         put(0, "untyped.yaml --force", "b: [2");
         assertThat(put(0, "untyped.yaml", "b: 2")).doesNotContain("warning");

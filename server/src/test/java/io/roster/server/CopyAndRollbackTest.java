@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
@@ -113,7 +114,10 @@ class CopyAndRollbackTest {
     void aCopyIsCheckedByItsNameEvenIfItsTypeIsText() {
         publish(version("staging", "pool: [\n").setType("text"));
 
-        assertThat(run(1, COPY)).contains("line ");
+        assertThat(run(1, COPY)).contains(name + " is not valid YAML: line ", "anyway with --force");
+        assertThatThrownBy(() -> publish(version("prod", "pool: [\n").setType("yaml")))
+                .hasMessageContaining("force the publish")
+                .hasMessageNotContaining("--force");
         run(3, COPY + " --force --dry-run");
         run(1, "config get NAME -n prod");
         run(0, COPY + " --force");
@@ -203,6 +207,10 @@ class CopyAndRollbackTest {
 
         assertThat(run(1, ROLLBACK)).contains("roster rollout abort " + name + " -n prod");
         assertThat(stored("prod").getRevision()).isEqualTo(stable);
+
+        assertThat(run(0, "rollout abort NAME -n prod")).startsWith("Rolled back to revision " + stable + ": ");
+        assertThat(run(0, "config history NAME -n prod"))
+                .containsSubsequence("rollout ended", "rollout started (5%:10m,25%:10m,100%:10m)", "published");
     }
 
     @Test

@@ -234,7 +234,7 @@ class PrintedOutputTest extends Sites {
     /** Without the lines of a running rollout: on a busy machine, a step can pass between two questions of the command. */
     private static List<String> comparable(List<String> output) {
         return output.stream()
-                .filter(line -> !line.contains("programs have it"))
+                .filter(line -> !line.contains("listeners reached"))
                 .map(line -> line.replaceAll("(\\d{4}-\\d\\d-\\d\\dT)?\\d\\d:\\d\\d:\\d\\d[.\\dZ]*", "TIME")
                         .replaceAll("\\b\\d+ (ms|s|min)\\b", "DURATION")
                         .replaceAll(":\\d{4,5}\\b", ":PORT")

@@ -205,7 +205,7 @@ class PublishOutcomeTest extends Sites {
 
         members.get(2).close();
         Site.eventually(() -> asked.publish("db", "after the election"));
-        assertThat(put(asked, 1, "db", "good", " --wait --timeout=1")).contains("no answer from 127.0.0.1:");
+        assertThat(put(asked, 1, "db", "good", " --wait --timeout=1")).contains("no response from 127.0.0.1:");
     }
 
     @Test

@@ -63,7 +63,7 @@ class RolloutCommandsTest extends Sites {
     void anOperatorPausesExcludesAndPromotes() throws IOException {
         ProxiedProgram watch = new ProxiedProgram("a.yaml", "orders", "127.0.1.1", "").connect(site);
         run(0, "start a.yaml DIR/new --detach");
-        eventually(() -> assertThat(run(0, "status a.yaml")).contains("1 applied, 0 delivered"));
+        eventually(() -> assertThat(run(0, "status a.yaml")).contains("(1 applied it)"));
 
         run(0, "pause a.yaml");
         assertThat(run(0, "list")).containsPattern("a.yaml +paused");

@@ -59,7 +59,7 @@ class RolloutQueriesTest extends Sites {
         assertThat(run(1, START + " --deadline 10m")).contains("longer than each step");
         prometheus.responds(200, vector(""));
         new ProxiedProgram("a.yaml", "billing", "127.0.1.1", "").connect(site);
-        assertThat(run(1, START)).contains("names no chosen client");
+        assertThat(run(1, START)).contains("matches no chosen client");
 
         assertThat(site.contents("a.yaml")).containsExactly("limit: 1");
         assertThat(run(0, "rollout list --all")).hasLineCount(1);

@@ -128,7 +128,7 @@ class RolloutTest extends Sites {
     void itWaitsForAProgramAndGoesOnAfterARestart() throws Exception {
         Site first = site("one");
         start(first, "new", "5%:100ms");
-        eventually(() -> assertThat(status(first).getReason()).isEqualTo("no client that it may reach is listening"));
+        eventually(() -> assertThat(status(first).getReason()).isEqualTo("no client that can take part is listening"));
         assertThatThrownBy(() -> start(first, "other", "")).hasMessageContaining("is running");
         first.close();
 

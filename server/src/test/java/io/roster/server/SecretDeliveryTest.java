@@ -196,6 +196,6 @@ class SecretDeliveryTest extends SecretSites {
         assertThat(query(nacos(application))).contains(PLAIN);
         assertThatThrownBy(() -> configs(application)
                         .get(decrypting(NAME).setRevision(former).build()))
-                .hasMessageContaining("a version in force");
+                .hasMessageContaining("versions that clients currently get");
     }
 }

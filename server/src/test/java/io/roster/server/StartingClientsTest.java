@@ -109,7 +109,7 @@ class StartingClientsTest extends Sites {
         members.stream().filter(each -> each != follower).forEach(Site::close);
         for (Protocol each : Protocol.values()) {
             eventually(
-                    () -> assertThat(status(follower, each.name()).getReason()).contains("servers are silent"));
+                    () -> assertThat(status(follower, each.name()).getReason()).contains("servers are not responding"));
             assertThat(follower.parts()
                             .configs
                             .starting

@@ -3,7 +3,6 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Suggestion;
@@ -71,16 +70,18 @@ public final class ConfigCheck {
         /**
          * Throws INVALID_ARGUMENT if there is a problem.
          *
-         * @param name the content's name, if the field holds several; otherwise empty
+         * @param name the name of the configuration
          */
         public Result orReject(String field, String name) {
             if (problem.isEmpty()) {
                 return this;
             }
-            Sentence found = name.isEmpty() ? problem : CommonText.DETAIL.of(name, problem);
-            Sentence remedy = checkedAs.isEmpty() ? ConfigText.FORCE.of() : ConfigText.VALID_OR_FORCE.of(checkedAs);
+            String format = checkedAs.equals("properties") ? checkedAs : checkedAs.toUpperCase(Locale.ROOT);
             throw RegistryException.invalidText(
-                    field, CommonText.DETAIL.of(field, CommonText.EXPECTED.of(found, remedy)));
+                    field,
+                    checkedAs.isEmpty()
+                            ? ConfigText.NOT_PUBLISHED.of(name, problem, ConfigText.FIX_OR_FORCE)
+                            : ConfigText.INVALID_SYNTAX.of(name, format, problem, ConfigText.FIX_OR_FORCE));
         }
     }
 

@@ -98,7 +98,7 @@ public final class ConfigSyntax {
 
     private static Sentence at(int line, int column, @Nullable CharSequence problem) {
         String whole = problem == null ? "" : problem.toString();
-        String shown = Text.shown(whole.lines().findFirst().orElse("a mistake"));
+        String shown = Text.shown(whole.lines().findFirst().orElse("syntax error"));
         // A sentence keeps its code unless it was cut.
         return ConfigText.AT_LINE.of(line, column, shown.equals(whole) ? problem : shown);
     }
@@ -138,7 +138,7 @@ public final class ConfigSyntax {
         } catch (JsonProcessingException mistake) {
             return at(mistake);
         } catch (IOException impossible) {
-            throw new IllegalStateException("a text needs no file", impossible);
+            throw new IllegalStateException("reading a string cannot fail", impossible);
         }
     }
 

@@ -136,7 +136,7 @@ public final class GrayRule {
         return switch (kind) {
             case ADDRESS ->
                 parts().anyMatch(part -> Host.address(part) != null) ? null : "IP addresses, separated by commas";
-            case TAG -> expression.isBlank() ? "a text" : null;
+            case TAG -> expression.isBlank() ? "a non-empty string" : null;
             case LABEL -> expression.indexOf('=') > 0 ? null : "label=value";
             case PERCENT -> expression.matches("[0-9]{1,2}|100") ? null : "0 to 100";
         };

@@ -30,7 +30,8 @@ public final class ReleasedRollouts {
         return PREFIX + steps.text().replace("%", "").replace(',', '_');
     }
 
-    private static @Nullable Steps stepsIn(String gray) {
+    /** The steps in the name of the gray version of a rollout; null for any other name. */
+    public static @Nullable Steps stepsIn(String gray) {
         return gray.startsWith(PREFIX)
                 ? Steps.ofCanonical(gray.substring(PREFIX.length()).replace('_', ','))
                 : null;

@@ -22,7 +22,7 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.ParserException;
 
 /**
- * Finds the mistakes that YAML's parser leaves to its users: a key twice, an alias without its anchor. It warns of the
+ * Finds the mistakes that YAML's parser leaves to its users: a key twice, an alias has no anchor. It warns of the
  * first custom tag, and builds no tree. Used once, by one thread.
  */
 final class YamlStructure {
@@ -82,7 +82,7 @@ final class YamlStructure {
         if (!(node instanceof AliasEvent)) {
             anchors.add(name);
         } else if (!anchors.contains(name)) {
-            throw mistake(node, "an alias without its anchor", name);
+            throw mistake(node, "an alias has no anchor", name);
         }
     }
 
@@ -97,7 +97,7 @@ final class YamlStructure {
             return;
         }
         if (level.keys.contains(key.getValue())) {
-            throw mistake(node, "a key twice", key.getValue());
+            throw mistake(node, "duplicate key", key.getValue());
         } else if (keys < MAX_REMEMBERED) {
             level.keys.add(key.getValue());
             keys++;

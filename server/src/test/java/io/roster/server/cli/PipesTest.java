@@ -201,7 +201,7 @@ class PipesTest {
     void whatNeedsMoreThanAStreamSaysSo() {
         assertThat(commands.run("config apply -").err()).contains("standard input is not a directory");
         assertThat(commands.run("config get a.yaml --to=- --exec=true").err())
-                .contains("--exec needs a command, and --to with a regular file");
+                .contains("--exec needs a non-empty command, and needs --to with a regular file");
     }
 
     @ParameterizedTest

@@ -54,9 +54,9 @@ class ConfigSyntaxTest {
                 "toml; a = 1|a = 2; line 2, column ",
                 "xml; <a>|<b></a>; line 2, column ",
                 "xml; <!DOCTYPE a [<!ENTITY b SYSTEM 'other.xml'>]><a/>; line 1, column ",
-                "yaml; a: 1|a: 2; line 2, column 1: a key twice",
-                "yaml; a:|  b: 1|  c: [b]|  b: 2; line 4, column 3: a key twice",
-                "yaml; a: *b; line 1, column 4: an alias without its anchor",
+                "yaml; a: 1|a: 2; line 2, column 1: duplicate key",
+                "yaml; a:|  b: 1|  c: [b]|  b: 2; line 4, column 3: duplicate key",
+                "yaml; a: *b; line 1, column 4: an alias has no anchor",
                 "properties; a=\\\\\\u12x4; line 1, column 1: ",
                 "properties; a=1|b=\\u12; line 2, column 1: \\u is not followed by four hexadecimal digits"
             })

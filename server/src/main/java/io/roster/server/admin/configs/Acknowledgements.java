@@ -114,7 +114,7 @@ public final class Acknowledgements {
                 String text = "no watch of " + key + " has this ID and user";
                 throw answers.problem().isEmpty()
                         ? RegistryException.notFound(text)
-                        : RegistryException.unavailable(text + ", but not all servers have answered; try again");
+                        : RegistryException.unavailable(text + ", but not all servers have responded; try again");
             }
         });
     }

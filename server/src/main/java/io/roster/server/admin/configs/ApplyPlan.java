@@ -115,7 +115,7 @@ final class ApplyPlan {
         checkRollout(entry, effect);
         checkManualChange(entry, effect);
         if (!entry.grays().isEmpty() && !request.getOverwrite()) {
-            conflict(effect, Conflict.CONFLICT_MANUAL_CHANGE, "its canary versions would be deleted too");
+            conflict(effect, Conflict.CONFLICT_MANUAL_CHANGE, "its gray versions would be deleted too");
         }
         if (isInAncestor(key)) {
             effect.addWarnings("the inherited configuration takes its place");
@@ -137,7 +137,7 @@ final class ApplyPlan {
             boolean hasListeners = found.listened().contains(key);
             if (effect.getEffect() == Effect.EFFECT_DELETE) {
                 if (hasListeners || !found.doubt().isEmpty()) {
-                    effect.addWarnings("a deletion has no rollout; all listeners lose it at once");
+                    effect.addWarnings("a deletion is not rolled out in steps; all listeners lose it at once");
                 }
             } else if (hasListeners) {
                 effect.setNeedsRollout(true);
@@ -191,7 +191,7 @@ final class ApplyPlan {
             checkRollout(entry, effect);
             commands.add(own);
         } else if (entry.isRollingOut()) {
-            effect.addWarnings("a rollout of another content is running");
+            effect.addWarnings("a rollout of different content is running");
         } else {
             guards.add(own);
         }
@@ -229,7 +229,7 @@ final class ApplyPlan {
                 checkRolledBack(entry, digest, effect);
             }
             if (!entry.grays().isEmpty()) {
-                effect.addWarnings("the clients of its canary versions keep those");
+                effect.addWarnings("its gray versions stay, and their clients keep them");
             }
         }
         ConfigCommand own =

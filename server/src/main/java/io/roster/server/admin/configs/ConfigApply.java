@@ -162,8 +162,8 @@ public final class ConfigApply {
     /** The caller has named no revision: the plan expects those that it has compared. */
     private static Throwable explained(Throwable failure) {
         return Futures.cause(failure) instanceof RegistryException lost && lost.code() == RegistryException.Code.ABORTED
-                ? RegistryException.aborted("nothing was applied: another apply or change came first (" + lost.text()
-                        + "). Repeat the apply, which compares the files again")
+                ? RegistryException.aborted("nothing was applied: another apply or change happened at the same time ("
+                        + lost.text() + "). Repeat the apply, which compares the files again")
                 : failure;
     }
 

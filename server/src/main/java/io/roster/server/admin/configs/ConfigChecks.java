@@ -71,7 +71,7 @@ public final class ConfigChecks {
                 : run(check, content.length);
         CompletableFuture<Accepted> accepted = checked.thenApply(result -> new Accepted(
                 content,
-                result.orReject("content", "").attributes(),
+                result.orReject("content", key.dataId()).attributes(),
                 message(result)
                         .addAllWarnings(Sentences.texts(warnings))
                         .addAllCodedWarnings(Sentences.encodeAll(warnings))

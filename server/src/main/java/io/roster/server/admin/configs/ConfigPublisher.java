@@ -168,7 +168,7 @@ public final class ConfigPublisher {
         if (Futures.cause(failure) instanceof RegistryException rejection) {
             return rejection;
         }
-        log.error("a change of configurations has failed", failure);
+        log.error("a configuration change failed", failure);
         return RegistryException.serverFailed();
     }
 }

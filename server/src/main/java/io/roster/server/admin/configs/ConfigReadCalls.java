@@ -81,8 +81,8 @@ public record ConfigReadCalls(
         String source = Objects.requireNonNull(wanted.entry()).key().namespace();
         return contentReads.contentInTurn(version).thenApply(content -> {
             if (decrypts && SecretChecks.hasSealedValue(content)) {
-                throw RegistryException.precondition(
-                        "revision " + version.revision() + " is not decrypted (expected: a version in force)");
+                throw RegistryException.precondition("revision " + version.revision()
+                        + " is not decrypted, because only versions that clients currently get can be decrypted");
             }
             Configuration stored = ConfigEncoder.version(key, version, content);
             return request.getStable() && !source.equals(key.namespace())

@@ -24,7 +24,6 @@ import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
-import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.work.Work;
@@ -68,8 +67,7 @@ public record ImportCall(
                 (group, dataId) -> exists(new ConfigKey(namespace, group, dataId), readable));
         if (!content.conflict().isEmpty() && request.getStrict() && !request.getForce()) {
             throw RegistryException.invalidText(
-                    "archive",
-                    CommonText.DETAIL.of("archive", CommonText.EXPECTED.of(content.conflict(), ConfigText.FORCE.of())));
+                    "archive", ConfigText.NOT_PUBLISHED.of("archive", content.conflict(), ConfigText.FIX_OR_FORCE));
         }
         if (content.items().isEmpty()) {
             throw content.rejection(ConfigText.CORRECT_THEM.of());
@@ -81,7 +79,8 @@ public record ImportCall(
         ConfigTransfers.Plan plan = transfers.plan(caller, namespace, content.items(), existing, change, IMPORT);
         String fingerprint = fingerprint(plan);
         if (!request.getExpectedPlan().isEmpty() && !request.getExpectedPlan().equals(fingerprint)) {
-            throw RegistryException.aborted("configurations have changed since the dry run (expected: a new dry run)");
+            throw RegistryException.aborted(
+                    "nothing was imported, because configurations have changed since the dry run. Repeat the dry run");
         }
         List<Sentence> warnings = Streams.concat(
                         Stream.of(content.conflict()).filter(conflict -> !conflict.isEmpty()),

@@ -56,7 +56,7 @@ public final class KeysOfMembers {
         Answers<MemberKeys> members = all();
         if (!members.problem().isEmpty()) {
             throw RegistryException.precondition(
-                    members.problem() + " (expected: all members are running and have the key " + id + ')');
+                    members.problem() + ". Sealing needs all members to be running and to have the key " + id);
         }
         members.values().forEach(member -> checkHas(member.getMember(), member, Set.of(id)));
         return keys;
@@ -73,7 +73,7 @@ public final class KeysOfMembers {
         for (String id : ids) {
             if (!keys.getKeyIdsList().contains(id)) {
                 throw RegistryException.precondition(
-                        "member " + member + " lacks the key " + id + " (expected: in its file of --secret-keys)");
+                        "member " + member + " lacks the key " + id + ". Add it to that member's --secret-keys file");
             }
         }
     }

@@ -237,8 +237,9 @@ public final class SecretChecks {
                             new PlainTextChecker(contentReads, delivery.keys(), entry, content).revealsSecret())) {
                 throw RegistryException.invalidText(
                         "",
-                        "configuration " + key + " would have plain text in place of a sealed value"
-                                + " (expected: an edit of the stored content, as with roster config edit)");
+                        "configuration " + key
+                                + " would have plain text in place of a sealed value. Edit the stored content instead of"
+                                + " the decrypted one, for example with roster config edit");
             }
             if (entry != null && entry.current() != null) {
                 return;

@@ -136,7 +136,8 @@ public final class RolloutCalls {
         ConfigKey key = decoder.configKey(given.getKey());
         Permit permit = permissions.authorizeOperation(caller, key, "Config.StartRollout");
         if (!given.getGray().isEmpty() || given.hasRule() || given.getCheckOnly()) {
-            throw RegistryException.invalid("publish", "a field for other publications", "no gray, rule or check_only");
+            throw RegistryException.invalid(
+                    "publish", "a field that rollouts do not support", "no gray, rule or check_only");
         }
         if (request.getExclusionsCount() > MAX_EXCLUSIONS) {
             throw RegistryException.invalid("exclusions", request.getExclusionsCount(), "at most " + MAX_EXCLUSIONS);

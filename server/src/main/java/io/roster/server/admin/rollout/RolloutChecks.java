@@ -301,7 +301,7 @@ public final class RolloutChecks implements AutoCloseable {
         } else if (next.step() > rollout.progress().step()) {
             audit("AdvanceRollout", key, rollout);
             log.info(
-                    "the rollout of {} goes on to {} %, at most {} clients",
+                    "the rollout of {} advances to {} %, with at most {} clients",
                     key, rollout.steps().all().get(next.step()).percent(), next.quota());
         }
     }

@@ -61,12 +61,11 @@ record RolloutTexts(Rollout rollout) {
     }
 
     Sentence tooMany(Application application, int chosen, List<Failure> failures) {
-        boolean isNamed = !application.name().isEmpty();
-        return RolloutText.TOO_MANY_FAILED.of(
-                failures.size(),
-                Math.max(chosen, failures.size()),
-                isNamed ? application.name() : RolloutText.ONE_APPLICATION.of(),
-                named(failures));
+        CharSequence name = application.name().isEmpty() ? RolloutText.ONE_APPLICATION.of() : application.name();
+        int all = Math.max(chosen, failures.size());
+        return all == 1
+                ? RolloutText.ONLY_CHOSEN_FAILED.of(name, named(failures))
+                : RolloutText.TOO_MANY_FAILED.of(failures.size(), all, name, named(failures));
     }
 
     /** @param message for the history */
@@ -94,9 +93,13 @@ record RolloutTexts(Rollout rollout) {
                 incomplete += canary.place().size();
             }
         }
+        String time = Durations.canonical(stepMs);
+        int unreported = healthy - applied - needsRestart;
         Sentence text = clauses(
-                RolloutText.STAYED_HEALTHY.of(
-                        healthy, fleet.size(), Durations.canonical(stepMs), applied, healthy - applied),
+                healthy == 1 && fleet.size() == 1
+                        ? RolloutText.ONLY_CLIENT_HEALTHY.of(time)
+                        : RolloutText.HEALTHY_FOR.of(healthy, fleet.size(), time),
+                unreported == 0 ? Sentence.EMPTY : RolloutText.NOT_REPORTED.of(unreported),
                 needsRestart == 0 ? Sentence.EMPTY : RolloutText.RESTART_UNTESTED.of(needsRestart),
                 failures.stops() == 0 ? Sentence.EMPTY : RolloutText.STOPPED_IN_ORDER.of(failures.stops()),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),

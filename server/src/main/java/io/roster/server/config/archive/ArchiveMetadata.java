@@ -124,7 +124,7 @@ final class ArchiveMetadata {
     /** A text as it is written, also if it looks like a number; null for null. */
     private static @Nullable String text(Event event) {
         if (!(event instanceof ScalarEvent scalar)) {
-            throw unexpected(event, "a text");
+            throw unexpected(event, "a string");
         }
         String text = scalar.getValue();
         return scalar.isPlain() && (text.isEmpty() || text.equals("null")) ? null : text;

@@ -85,7 +85,7 @@ final class ArchiveReader {
         }
         hasFilesOfGit |= OF_GIT.matcher(name).matches();
         if (JUNK.matcher(name).matches()) {
-            leaveOut(name, "a file of the system that has packed it");
+            leaveOut(name, "metadata of the operating system that created the archive");
             if (name.endsWith("/.git/HEAD")) {
                 gitFiles.add(name);
             }
@@ -226,7 +226,7 @@ final class ArchiveReader {
 
     private ConfigArchive.Content content(UsableItems items, ConfigCheck.Source source, List<Sentence> warnings) {
         if (items.isEmpty() && !leftOut.isEmpty() && leftOut.stream().allMatch(ConfigArchive.LeftOut::isBlank)) {
-            throw invalid(leftOut.get(0).name() + " is blank", "a content");
+            throw invalid(leftOut.get(0).name() + " is blank", "at least a comment");
         } else if (items.isEmpty()) {
             throw invalid(
                     leftOut.isEmpty() ? "no configurations" : "only " + leftOut.get(0),
@@ -250,7 +250,7 @@ final class ArchiveReader {
     /** Without a byte order mark. */
     private static String text(String name, byte[] content) {
         if (!isText(content)) {
-            throw invalid(name + " is no text in UTF-8", "this file saved as UTF-8");
+            throw invalid(name + " is not UTF-8 text", "this file saved as UTF-8");
         }
         String text = Work.decode(content);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;

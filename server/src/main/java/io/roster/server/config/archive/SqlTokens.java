@@ -343,7 +343,7 @@ final class SqlTokens {
                 value.append(sql.charAt(position++));
             } else if (hasMore && sql.charAt(position - 2) == '\\' && isInWord(sql.charAt(position))) {
                 // Otherwise the rest of 'it\'s' would be skipped as SQL, and the next statement as a string.
-                throw invalid("a string goes on after \\" + quote, "two quotes for a quote in a string");
+                throw invalid("a string continues after \\" + quote, "two quotes for a quote in a string");
             } else {
                 return value.toString();
             }

@@ -88,6 +88,6 @@ public record SealedValue(String text, String keyId, SecretScope scope) {
 
     private static RegistryException damaged() {
         return RegistryException.precondition(
-                "a sealed value is damaged (expected: the whole output of roster secret seal)");
+                "a sealed value is damaged. Paste the whole output of roster secret seal");
     }
 }

@@ -93,7 +93,8 @@ public final class SecretKeys {
     /** The ID of the key that encrypts; FAILED_PRECONDITION if there is none. */
     public String firstId() {
         if (isEmpty()) {
-            throw RegistryException.precondition("the server has no keys for secrets (expected: --secret-keys FILE)");
+            throw RegistryException.precondition(
+                    "the server has no keys for secrets. Start it with --secret-keys FILE");
         }
         return ids().get(0);
     }
@@ -116,8 +117,8 @@ public final class SecretKeys {
     private String decryptValue(ConfigKey stored, SealedValue value) {
         String plain = value.decrypt(key(value.keyId()));
         if (!value.scope().contains(stored)) {
-            throw RegistryException.precondition(
-                    "a value is sealed for " + value.scope() + " (expected: one sealed for this configuration)");
+            throw RegistryException.precondition("a value is sealed for " + value.scope()
+                    + " only. Seal it again for this configuration with roster secret seal");
         }
         return plain;
     }
@@ -172,7 +173,7 @@ public final class SecretKeys {
         SecretKey key = byId.get(id);
         if (key == null) {
             throw RegistryException.precondition(
-                    "the key " + id + " is missing (expected: in the file of --secret-keys)");
+                    "the key " + id + " is missing. Add it to the server's --secret-keys file");
         }
         return key;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.roster.server.text.CommandLineText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.Map;
@@ -52,6 +53,11 @@ public class HttpError extends RuntimeException {
 
     public final String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** The message in the wording that the request asks for. */
+    public final String textFor(Exchange exchange) {
+        return exchange.header(CommandLineText.HEADER) == null ? text() : CommandLineText.of(sentence);
     }
 
     /** The message as a {@code CodedText} in JSON. Null unless the request asks for it, as the console does. */

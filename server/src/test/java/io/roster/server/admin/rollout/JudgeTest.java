@@ -63,14 +63,14 @@ class JudgeTest {
         site.launch(kind("pay", Library.NACOS, Reaction.CRASHES), 10);
         start("");
         site.restartServer(3_000);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, 1 of 1 chosen clients of pay failed");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
     @Test
     void theFirstListenerDoesNotRaiseTheShare() {
         start("");
-        assertThat(site.reason).isEqualTo("no client that it may reach is listening");
+        assertThat(site.reason).isEqualTo("no client that can take part is listening");
         site.launch(WEB, 1);
         site.advance(2_000);
         site.launch(WEB, 40);
@@ -101,7 +101,7 @@ class JudgeTest {
     void aSmallApplicationIsReachedEarlyAndJudgedAlone() {
         site.launch(kind("pay", Library.NACOS, Reaction.CRASHES), 2);
         start(WEB, 48, "2%:2s,25%:2s,100%:12s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, 1 of 1 chosen clients of pay failed");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
@@ -125,7 +125,8 @@ class JudgeTest {
         site.advance(5_000);
 
         assertThat(site.reached()).isEmpty();
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("8 of 8 chosen clients of pool failed", "without a goodbye");
+        assertThat(end(Outcome.Kind.ROLLED_BACK))
+                .contains("8 of 8 chosen clients of pool failed", "without a graceful shutdown");
     }
 
     @Test
@@ -135,7 +136,7 @@ class JudgeTest {
         site.stop(chosen, End.BROKEN);
         site.stop(site.clients.get(0), End.BROKEN);
 
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("1 of 1 chosen clients of cart failed");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("the only chosen client of cart failed");
     }
 
     @ParameterizedTest
@@ -143,7 +144,7 @@ class JudgeTest {
     void oneCrashOnReloadRollsItBack(Library library, Supervisor supervisor) {
         site.launch(new Kind("pay", library, true, Reaction.CRASHES_ON_RELOAD, 0, supervisor), 10);
         start("10%:8s,50%:8s,100%:8s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 10 %, 1 of 1 chosen clients of pay failed");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 10 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
@@ -158,7 +159,7 @@ class JudgeTest {
         site.advance(SimulatedSite.TICK_MS);
 
         assertThat(site.reached()).hasSize(1);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, 1 of 1 chosen clients of pay failed");
+        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, the only chosen client of pay failed");
     }
 
     @ParameterizedTest
@@ -237,7 +238,8 @@ class JudgeTest {
         assertThat(site.reached()).containsExactly(successor);
         assertThat(end(Outcome.Kind.PROMOTED))
                 .isEqualTo(
-                        "finished: 20 of 20 clients stayed healthy for 1m (18 applied, 2 delivered); 1 chosen clients stopped in order");
+                        "20 of 20 clients stayed healthy for 1m; 2 received the content without reporting that it was applied;"
+                                + " 1 of the chosen clients shut down gracefully");
     }
 
     @Test
@@ -294,7 +296,7 @@ class JudgeTest {
         SimulatedClient crashed = start(WEB, 10, "100%:1m");
         site.stop(crashed, End.BROKEN);
         site.launch(WEB, crashed.address);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("9 of 10", "tolerated: " + crashed.address, "crashed");
+        assertThat(end(Outcome.Kind.PROMOTED)).contains("9 of 10", "tolerated failures: " + crashed.address, "crashed");
     }
 
     @Test
@@ -465,7 +467,8 @@ class JudgeTest {
         for (int each = 0; each < 3; each++) {
             site.launch(WEB, "127.0.0.1");
         }
-        assertThatThrownBy(() -> site.start("")).hasMessageContaining("none of the 3 clients fits a step of 5 %");
+        assertThatThrownBy(() -> site.start(""))
+                .hasMessageContaining("3 clients cannot be told apart, so a step of 5 %");
         start(WEB, 1, "50%:10s,100%:10s");
         assertThat(site.reached()).hasSize(1);
         assertThat(end(Outcome.Kind.PROMOTED)).contains("4 of 4");

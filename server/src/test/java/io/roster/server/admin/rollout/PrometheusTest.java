@@ -60,8 +60,8 @@ class PrometheusTest {
         200|'data': {'resultType': 'vector', 'result': []}, 'isPartial': true|ERROR|incomplete
         200|'data': {'resultType': 'scalar', 'result': [1, '0']}|ERROR|returns a scalar
         200|'data': {'resultType': 'string', 'result': [1, '']}|ERROR|returns a string
-        200|'data': {'resultType': 'vector'}|ERROR|no result of a query
-        200|'data': {'resultType': 'vector', 'result': []|ERROR|no result of a query
+        200|'data': {'resultType': 'vector'}|ERROR|not a query result
+        200|'data': {'resultType': 'vector', 'result': []|ERROR|not a query result
         400|'status': 'error', 'error': '1:3: parse error'|ERROR|1:3: parse error
         503|'data': {'resultType': 'vector', 'result': []}|ERROR|status 503
         401|<html>|ERROR|status 401
@@ -90,7 +90,7 @@ class PrometheusTest {
     void anEmptyResultWhoseWarningsAreNotReadDoesNotPass() {
         server.responds(200, vector("").replaceFirst("}$", " ".repeat(2 << 20) + ", 'warnings': ['down']}"));
 
-        assertAnalysis(ask(), State.ERROR, "no result of a query");
+        assertAnalysis(ask(), State.ERROR, "not a query result");
     }
 
     @ParameterizedTest

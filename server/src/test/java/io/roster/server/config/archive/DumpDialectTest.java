@@ -174,7 +174,7 @@ class DumpDialectTest {
         assertThat(read(dump("data-only")).warnings())
                 .singleElement()
                 .asString()
-                .contains("names no columns");
+                .contains("does not name its columns");
         assertThatThrownBy(() -> read(dump("data-only").replaceAll("'[0-9a-f]{32}'", "NULL")))
                 .hasMessageContaining("--column-inserts");
     }

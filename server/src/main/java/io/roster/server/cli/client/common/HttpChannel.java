@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.roster.proto.xds.Listener;
+import io.roster.server.text.CommandLineText;
 import io.roster.server.transport.StaleReads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -214,6 +215,7 @@ final class HttpChannel extends Channel {
             HttpURLConnection http = open(method.getFullMethodName());
             http.setReadTimeout((int) TimeUnit.SECONDS.toMillis(Connection.TIMEOUT_S));
             http.setRequestProperty("Content-Type", "application/proto");
+            http.setRequestProperty(CommandLineText.HEADER, "true");
             if (authorization != null) {
                 http.setRequestProperty("Authorization", authorization);
             }

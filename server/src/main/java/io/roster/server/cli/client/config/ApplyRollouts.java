@@ -161,10 +161,10 @@ final class ApplyRollouts {
         Rollout first = config.getRunningRollout() == 0 ? start(server, config) : running(server, config);
         Rollout end;
         try (RolloutFollower follower = new RolloutFollower(command, server, config.getKey())) {
-            end = follower.follow(first, progress -> print(config, progress));
+            end = follower.follow(first, progress -> print(server, config, progress));
+            unconfirmed.clear();
+            print(follower.connection(), config, end);
         }
-        unconfirmed.clear();
-        print(config, end);
         if (!command.isJson()) {
             RolloutDescription.printClients(end, out);
         }
@@ -231,8 +231,8 @@ final class ApplyRollouts {
         return rollout;
     }
 
-    private void print(AppliedConfig config, Rollout rollout) {
-        command.print(rollout, name(config) + ": " + RolloutDescription.summary(rollout), out);
+    private void print(Connection server, AppliedConfig config, Rollout rollout) {
+        command.print(rollout, name(config) + ": " + RolloutDescription.summary(rollout, server), out);
         out.flush();
     }
 

@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code config apply}. */
-@Command(description = "Publishes the changed files of a directory atomically. Stops at a manual change.")
+@Command(
+        description = "Publishes the changed files of a directory atomically. Changes nothing if one was"
+                + " edited by hand.")
 public final class ConfigApplyCommand extends ServerCommand {
 
     @Parameters(
@@ -132,7 +134,7 @@ public final class ConfigApplyCommand extends ServerCommand {
     /** Null without rollouts. Malformed steps are an error even if no file needs them yet. */
     private @Nullable String checkedSteps() {
         if (rollout.areGiven() && steps == null) {
-            throw invocation.wrong("the options of a rollout need --rollout");
+            throw invocation.wrong("--exclude, --fail-if and --deadline need --rollout");
         }
         rollout.warnOfMissingPlaceholder(invocation);
         try {
@@ -251,7 +253,7 @@ public final class ConfigApplyCommand extends ServerCommand {
                     case CONFLICT_OTHER_OWNER -> "; use that --owner if this is the same directory, or --take-over";
                     case CONFLICT_SYNTAX -> "; fix it, or use --force";
                     case CONFLICT_ROLLED_BACK -> "; fix the file, or use --overwrite";
-                    case CONFLICT_LISTENERS_UNKNOWN -> "; repeat the apply later, or without --rollout";
+                    case CONFLICT_LISTENERS_UNKNOWN -> "; apply again later, or without --rollout";
                     default -> "";
                 };
     }

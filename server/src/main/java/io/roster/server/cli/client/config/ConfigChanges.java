@@ -128,7 +128,7 @@ public final class ConfigChanges {
                 isKept = false;
             } finally {
                 if (isKept) {
-                    out.println("Your text is in " + draft);
+                    out.println("Your edit is saved in " + draft);
                 } else {
                     Files.deleteIfExists(draft);
                 }
@@ -137,7 +137,7 @@ public final class ConfigChanges {
 
         private static void edit(Path file) throws IOException {
             if (startEditor(file).onExit().join().exitValue() != 0) {
-                throw new CommandException("the editor has failed, so nothing is published");
+                throw new CommandException("nothing was published, because the editor exited with an error");
             }
         }
 

@@ -112,7 +112,7 @@ final class ConfigDirectory {
             throw new CommandException(directory + " changed while it was read; try again");
         }
         if (read.entries.isEmpty()) {
-            throw new CommandException(directory + " has no configurations (expected: a file for each)");
+            throw new CommandException(directory + " has no configurations. Add one file for each configuration");
         }
         return read;
     }
@@ -279,7 +279,7 @@ final class ConfigDirectory {
         if (!entry.bytes().isValidUtf8() || text.indexOf('\0') >= 0) {
             problems.add(entry.file() + " has another encoding (expected: UTF-8)");
         } else if (text.replace('\uFEFF', ' ').isBlank()) {
-            problems.add(entry.file() + " is blank (expected: a content, if only a comment)");
+            problems.add(entry.file() + " is blank (expected: at least a comment)");
         }
     }
 

@@ -120,13 +120,13 @@ public final class ConfigGetCommand extends SingleConfigCommand {
 
     private void checkOptions() {
         if (isFollowing && revision != 0) {
-            throw invocation.wrong("--follow and --revision exclude each other");
+            throw invocation.wrong("--follow cannot be combined with --revision");
         }
         if (isFollowing && isLinearizable) {
-            throw invocation.wrong("--follow and --linearizable exclude each other");
+            throw invocation.wrong("--follow cannot be combined with --linearizable");
         }
         if (command != null && (file.isStream() || command.isBlank())) {
-            throw invocation.wrong("--exec needs a command, and --to with a regular file");
+            throw invocation.wrong("--exec needs a non-empty command, and needs --to with a regular file");
         }
     }
 
@@ -170,8 +170,9 @@ public final class ConfigGetCommand extends SingleConfigCommand {
             return;
         }
         if (decrypts) {
-            throw new CommandException(name + ": its sealed values were not decrypted"
-                    + " (expected: the secrets grant, and a server with --secret-keys)");
+            throw new CommandException(
+                    name + ": its sealed values were not decrypted. Your user needs the secrets grant, and the"
+                            + " server needs --secret-keys");
         } else if (!file.isStandard()) {
             invocation.warn("without --decrypt, " + file + " gets the ciphertext of sealed values");
         }

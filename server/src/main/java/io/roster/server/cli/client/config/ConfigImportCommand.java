@@ -142,7 +142,8 @@ public final class ConfigImportCommand extends ServerCommand {
         ImportConfigsResponse preview =
                 server.configs().import_(request.toBuilder().setCheckOnly(true).build());
         if (isFromOlderServer(preview)) {
-            throw new CommandException("this older server knows neither --group nor --source-namespace; upgrade it");
+            throw new CommandException(
+                    "nothing was imported: the server is too old for --group and --source-namespace; upgrade it");
         }
         return request.getCheckOnly() ? preview : server.configs().import_(request);
     }
@@ -169,11 +170,12 @@ public final class ConfigImportCommand extends ServerCommand {
         result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
         print(result, table, out);
         if (result.getConfigsList().stream().anyMatch(each -> !each.getProblem().isEmpty())) {
-            throw new CommandException("some are rejected, so nothing would be published; correct them or use --force");
+            throw new CommandException(
+                    "nothing was imported, because some entries were rejected. Fix them, or use --force");
         }
         if (result.getRefused()) {
-            throw new CommandException(
-                    "some exist already, so nothing is published; try --existing skip or --existing replace");
+            throw new CommandException("nothing was imported, because some configurations exist already with different"
+                    + " content. Use --existing skip or --existing replace");
         }
     }
 }

@@ -98,7 +98,7 @@ public final class ConfigQueries {
         }
 
         private Table deleted(Connection server, ListConfigsRequest.Builder request, PrintWriter out) {
-            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "LAST REVISION", "DELETED", "BY", "WHY");
+            Table table = new Table("NAMESPACE", "GROUP", "CONFIG", "LAST REVISION", "DELETED", "BY", "MESSAGE");
             do {
                 ListDeletedConfigsResponse page = server.configs().listDeleted(request.build());
                 if (isJson()) {
@@ -133,14 +133,14 @@ public final class ConfigQueries {
             if (history.getVersionsCount() == 0) {
                 throw notFound();
             }
-            Table table = new Table("REVISION", "TIME", "BY", "BYTES", "GRAY", "WHY");
+            Table table = new Table("REVISION", "TIME", "BY", "CHANGE", "BYTES", "MESSAGE");
             history.getVersionsList()
                     .forEach(each -> table.row(
                             each.getRevision(),
                             Table.time(each.getChangedAtMs()),
                             author(each),
-                            each.getRemoved() ? "removed" : Integer.toString(each.getLength()),
-                            each.getGray(),
+                            VersionText.change(each),
+                            each.getRemoved() ? "" : Integer.toString(each.getLength()),
                             each.getMessage()));
             print(history, table, out);
         }
@@ -163,7 +163,7 @@ public final class ConfigQueries {
             if (all.getListenersCount() == 0 && revision(server) == 0) {
                 throw notFound();
             }
-            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "GRAY", "SERVER", "USER", "STATE");
+            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "VERSION", "SERVER", "USER", "STATE");
             all.getListenersList()
                     .forEach(each -> table.row(
                             (each.getReportedIp().isEmpty() ? "" : each.getReportedIp() + " via ")
@@ -173,7 +173,7 @@ public final class ConfigQueries {
                             each.getApp(),
                             each.getRevision(),
                             each.getCurrent() && each.getState() != ConfigListener.State.STATE_REJECTED ? "yes" : "no",
-                            each.getGray(),
+                            VersionText.assigned(each.getGray()),
                             each.getServer(),
                             each.getUser(),
                             state(each)));
@@ -234,7 +234,8 @@ public final class ConfigQueries {
             }
             print(
                     export.toBuilder().clearArchive(),
-                    "Wrote " + export.getConfigs() + " configurations to " + file + '.',
+                    "Wrote " + export.getConfigs()
+                            + (export.getConfigs() == 1 ? " configuration to " : " configurations to ") + file + '.',
                     out);
         }
     }

@@ -39,8 +39,8 @@ final class ConfigRejections {
             return Map.of();
         }
         if (problems.getSilentMembersCount() > 0) {
-            invocation.warn(
-                    "rejections may be missing: no answer from " + String.join(", ", problems.getSilentMembersList()));
+            invocation.warn("rejections may be missing: no response from "
+                    + String.join(", ", problems.getSilentMembersList()));
         }
         Map<ConfigKey, Integer> rejections = new HashMap<>();
         for (ProblemGroup group : problems.getGroupsList()) {

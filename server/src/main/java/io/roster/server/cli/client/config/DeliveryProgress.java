@@ -24,7 +24,7 @@ final class DeliveryProgress {
     /** The last summary, unless an earlier one had more rejections. */
     private @Nullable ConfigDelivery shown;
 
-    private String doubt = "no server has answered";
+    private String doubt = "no server has responded";
     private boolean isOver;
 
     /**
@@ -60,7 +60,7 @@ final class DeliveryProgress {
     }
 
     void onFailure(Status status) {
-        doubt = "the server cannot tell ("
+        doubt = "the listeners' state cannot be read ("
                 + status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ')
                 + (status.getDescription() == null ? "" : ": " + status.getDescription()) + ')';
     }
@@ -96,7 +96,7 @@ final class DeliveryProgress {
 
     private String doubt(ConfigDelivery summary) {
         if (summary.getSilentMembersCount() > 0) {
-            return "no answer from " + String.join(", ", summary.getSilentMembersList());
+            return "no response from " + String.join(", ", summary.getSilentMembersList());
         }
         if (summary.getPending() > 0) {
             return DeliveryText.listeners(summary.getPending()) + " did not confirm it in time";
@@ -105,6 +105,6 @@ final class DeliveryProgress {
             return "a server is starting, stopping or behind, so listeners may be missing";
         }
         int missing = expected - connected(summary);
-        return missing > 0 ? DeliveryText.listeners(missing) + " disconnected and did not return" : "";
+        return missing > 0 ? DeliveryText.listeners(missing) + " disconnected and did not reconnect" : "";
     }
 }

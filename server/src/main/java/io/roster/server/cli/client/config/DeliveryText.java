@@ -62,7 +62,7 @@ public final class DeliveryText {
                 + (summary.getOtherVersion() == 0 ? "" : "; " + summary.getOtherVersion() + " on a gray version");
     }
 
-    private static void add(List<String> parts, int count, String state) {
+    static void add(List<String> parts, int count, String state) {
         if (count > 0) {
             parts.add(count + " " + state);
         }

@@ -70,7 +70,11 @@ public final class ResealCommand extends ServerCommand {
         }
         String count = (all.getMore() ? "at least " : "") + all.getResealedCount();
         String scope = namespace.isEmpty() ? "all namespaces" : "namespace " + namespace;
-        print(all, verb() + count + " versions in " + scope + " with key " + all.getKeyId() + '.', out);
+        print(
+                all,
+                verb() + count + (all.getResealedCount() == 1 ? " version in " : " versions in ") + scope + " with key "
+                        + all.getKeyId() + '.',
+                out);
         all.getSkippedList().forEach(each -> invocation.warn("skipped " + SecretStatusCommand.describe(each)));
         if (all.getSkippedCount() > 0) {
             throw new CommandException("the skipped versions still need an older key");
@@ -102,7 +106,7 @@ public final class ResealCommand extends ServerCommand {
             out.println(result);
         } else {
             changed.keySet().forEach(file -> out.println(Table.printable(file)));
-            out.println(verb() + changed.size() + " of " + files.size() + " files.");
+            out.println(verb() + changed.size() + " of " + files.size() + (files.size() == 1 ? " file." : " files."));
         }
     }
 

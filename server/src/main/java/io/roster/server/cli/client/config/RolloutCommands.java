@@ -51,25 +51,29 @@ public final class RolloutCommands {
                     .getRollout(GetRolloutRequest.newBuilder().setKey(key()).build());
         }
 
-        final void print(Rollout rollout, PrintWriter out) {
-            print(rollout, RolloutDescription.summary(rollout), out);
+        final void print(Connection server, Rollout rollout, PrintWriter out) {
+            print(rollout, isJson() ? "" : RolloutDescription.summary(rollout, server), out);
             out.flush();
         }
 
         final void follow(Connection server, Rollout first, PrintWriter out) throws IOException {
             try (RolloutFollower follower = new RolloutFollower(this, server, key())) {
-                end(follower.follow(first, rollout -> print(rollout, out)), out);
+                Rollout last = follower.follow(first, rollout -> print(server, rollout, out));
+                end(follower.connection(), last, out);
             }
         }
 
-        final void end(Rollout rollout, PrintWriter out) {
-            print(rollout, out);
+        final void end(Connection server, Rollout rollout, PrintWriter out) {
+            print(server, rollout, out);
             if (!isJson()) {
                 RolloutDescription.printCriteria(rollout, out);
                 RolloutDescription.printClients(rollout, out);
             }
             if (rollout.getState() == Rollout.State.STATE_WITHDRAWN) {
-                throw CommandException.found("the programs have the content of before");
+                throw CommandException.found(
+                        RolloutDescription.isRolledBack(rollout)
+                                ? "the rollout was rolled back, so its content was not published for all listeners"
+                                : "the rollout was superseded before it could finish");
             }
         }
 
@@ -80,8 +84,8 @@ public final class RolloutCommands {
     }
 
     @Command(
-            description = "Starts a canary rollout of a configuration and follows it. If applications fail, the "
-                    + "servers roll it back. Exits with 3 if the rollout is rolled back.")
+            description = "Starts a canary rollout of a configuration and follows it. If listeners fail, the"
+                    + " servers roll it back. Exits with 3 if the rollout is rolled back.")
     public static final class Start extends Printing {
 
         @Parameters(
@@ -94,7 +98,7 @@ public final class RolloutCommands {
         @Option(
                 names = "--steps",
                 paramLabel = "STEPS",
-                description = "For each step, the percentage of applications and how long they must stay healthy. "
+                description = "For each step, the percentage of listeners and how long they must stay healthy. "
                         + "Default: 5%%:10m,25%%:10m,100%%:10m.")
         private String steps = "";
 
@@ -134,8 +138,8 @@ public final class RolloutCommands {
                 invocation.warn(OLDER_CHECK);
             }
             if (started.getRevision() == 0) {
-                invocation.warn(
-                        "a server of an older version runs this rollout: it may exceed its shares and miss failures");
+                invocation.warn("a server of an older version runs this rollout, so it may reach more listeners than a"
+                        + " step allows and miss failures");
             }
             if (isDetached) {
                 print(started, "Started at " + started.getPercent() + " %.", out);
@@ -175,17 +179,18 @@ public final class RolloutCommands {
             if (isFollowed) {
                 follow(server, status(server), out);
             } else {
-                end(status(server), out);
+                end(server, status(server), out);
             }
         }
     }
 
-    @Command(description = "Rolls back the current canary rollout: all applications get the previous content.")
+    @Command(description = "Rolls back the current canary rollout: its listeners get the stable version again.")
     public static final class Abort extends Printing {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
             print(
+                    server,
                     server.configs()
                             .endRollout(
                                     EndRolloutRequest.newBuilder().setKey(key()).build()),
@@ -193,12 +198,13 @@ public final class RolloutCommands {
         }
     }
 
-    @Command(description = "Promotes the current canary rollout to all applications immediately.")
+    @Command(description = "Promotes the current canary rollout to all listeners immediately.")
     public static final class Promote extends Printing {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
             print(
+                    server,
                     server.configs()
                             .endRollout(EndRolloutRequest.newBuilder()
                                     .setKey(key())
@@ -214,6 +220,7 @@ public final class RolloutCommands {
         @Override
         protected void run(Connection server, PrintWriter out) {
             print(
+                    server,
                     server.configs()
                             .pauseRollout(PauseRolloutRequest.newBuilder()
                                     .setKey(key())
@@ -228,6 +235,7 @@ public final class RolloutCommands {
         @Override
         protected void run(Connection server, PrintWriter out) {
             print(
+                    server,
                     server.configs()
                             .resumeRollout(ResumeRolloutRequest.newBuilder()
                                     .setKey(key())
@@ -237,8 +245,8 @@ public final class RolloutCommands {
     }
 
     @Command(
-            description = "Takes clients out of the current canary rollout. They get the previous content until it "
-                    + "is promoted.")
+            description = "Takes clients out of the current canary rollout. They get the stable version until it"
+                    + " is promoted.")
     public static final class Exclude extends Printing {
 
         @Parameters(
@@ -253,7 +261,7 @@ public final class RolloutCommands {
                     .setKey(key())
                     .setExclusion(exclusion(client))
                     .build();
-            end(server.configs().excludeFromRollout(request), out);
+            end(server, server.configs().excludeFromRollout(request), out);
         }
     }
 

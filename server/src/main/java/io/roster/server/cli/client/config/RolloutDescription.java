@@ -2,38 +2,77 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client.config;
 
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.ConfigHistoryRequest;
 import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutClient;
+import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.Table;
 import io.roster.server.text.Durations;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Describes rollouts for people. Stateless. */
 final class RolloutDescription {
 
     private RolloutDescription() {}
 
-    /** The progress or the outcome in one line. */
+    /** The progress or the outcome in one line. It asks the server only for the revision that a rollback restored. */
+    static String summary(Rollout rollout, Connection server) {
+        return isRolledBack(rollout)
+                ? "Rolled back" + restored(rollout, server) + ": " + rollout.getReason() + '.'
+                : summary(rollout);
+    }
+
+    /** The same without that revision. */
     static String summary(Rollout rollout) {
-        return switch (rollout.getState()) {
-            case STATE_FINISHED -> "Published for all; " + rollout.getReason() + '.';
-            case STATE_WITHDRAWN -> "Withdrawn: " + rollout.getReason() + '.';
-            default -> progress(rollout);
-        };
+        if (rollout.getState() == Rollout.State.STATE_FINISHED) {
+            return "Published for all listeners: " + rollout.getReason() + '.';
+        }
+        if (rollout.getOutcome() == Rollout.Outcome.OUTCOME_SUPERSEDED) {
+            return "Superseded: the configuration was published, rolled back or deleted during the rollout.";
+        }
+        return isRolledBack(rollout) ? "Rolled back: " + rollout.getReason() + '.' : progress(rollout);
+    }
+
+    static boolean isRolledBack(Rollout rollout) {
+        return rollout.getState() == Rollout.State.STATE_WITHDRAWN
+                && rollout.getOutcome() != Rollout.Outcome.OUTCOME_SUPERSEDED;
+    }
+
+    /** Empty if the history cannot be read or lacks the version. The outcome must be printed in any case. */
+    private static String restored(Rollout rollout, Connection server) {
+        try {
+            ConfigHistoryRequest request =
+                    ConfigHistoryRequest.newBuilder().setKey(rollout.getKey()).build();
+            return server.configs().history(request).getVersionsList().stream()
+                    .filter(each -> each.getGray().isEmpty() && each.getRevision() < rollout.getRevision())
+                    .findFirst()
+                    .filter(each -> !each.getRemoved())
+                    .map(each -> " to revision " + each.getRevision())
+                    .orElse("");
+        } catch (StatusRuntimeException unreadable) {
+            return "";
+        }
     }
 
     private static String progress(Rollout rollout) {
-        int restarts = rollout.getNeedsRestart();
-        String reports = rollout.getReached() == 0
-                ? ""
-                : " (" + rollout.getApplied() + " applied, " + (rollout.getReached() - rollout.getApplied() - restarts)
-                        + " delivered"
-                        + (restarts == 0 ? "" : ", " + restarts + (restarts == 1 ? " needs" : " need") + " a restart")
-                        + ')';
-        return rollout.getPercent() + " %: " + rollout.getReached() + " of " + rollout.getPrograms()
-                + " programs have it" + reports + ", healthy for " + Table.duration(rollout.getHealthyMs())
-                + " of " + Table.duration(rollout.getStepMs())
+        return rollout.getPercent() + " %: " + rollout.getReached() + " of "
+                + DeliveryText.listeners(rollout.getPrograms()) + " reached" + reports(rollout) + ", healthy for "
+                + Table.duration(rollout.getHealthyMs()) + " of the required " + Table.duration(rollout.getStepMs())
                 + (rollout.getReason().isEmpty() ? "" : "; " + rollout.getReason());
+    }
+
+    private static String reports(Rollout rollout) {
+        List<String> parts = new ArrayList<>();
+        DeliveryText.add(parts, rollout.getApplied(), "applied it");
+        DeliveryText.add(
+                parts,
+                rollout.getReached() - rollout.getApplied() - rollout.getNeedsRestart(),
+                "received it without reporting");
+        DeliveryText.add(parts, rollout.getNeedsRestart(), "waiting for a restart");
+        return parts.isEmpty() ? "" : " (" + String.join(", ", parts) + ')';
     }
 
     static String state(Rollout rollout) {

@@ -70,6 +70,11 @@ final class RolloutFollower implements AutoCloseable {
         return rollout;
     }
 
+    /** The connection of the last poll. */
+    Connection connection() {
+        return server;
+    }
+
     @Override
     public void close() {
         server.close();
@@ -93,8 +98,8 @@ final class RolloutFollower implements AutoCloseable {
                     throw failure;
                 }
                 if (failures == 1) {
-                    command.invocation.warn(
-                            "no server reports on the rollout; retrying for up to " + Table.duration(MAX_OUTAGE_MS));
+                    command.invocation.warn("the status of the rollout cannot be read; retrying for up to "
+                            + Table.duration(MAX_OUTAGE_MS));
                 }
                 Threads.sleep(RECONNECT_MS, "following the rollout");
             }
@@ -109,7 +114,7 @@ final class RolloutFollower implements AutoCloseable {
         }
         if (rollout.getRevision() < revision) {
             throw Status.NOT_FOUND
-                    .withDescription("the rollout of revision " + revision)
+                    .withDescription("the server does not know the rollout of revision " + revision)
                     .asRuntimeException();
         }
         throw new CommandException("the rollout has ended and another one has started; see roster config history");

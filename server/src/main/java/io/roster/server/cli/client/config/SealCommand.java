@@ -68,7 +68,7 @@ public final class SealCommand extends ServerCommand {
     /** Only here can the author learn of these: afterwards the value is hidden. */
     private void warnOfCharacters(String value) {
         if (value.contains("${") || value.contains("#{")) {
-            invocation.warn("Spring takes ${...} and #{...} in a value for a placeholder or an expression");
+            invocation.warn("Spring treats ${...} in a value as a placeholder, and #{...} as an expression");
         }
         if (!isRaw && !value.equals(value.strip())) {
             invocation.warn("the value begins or ends with white space, which is kept");

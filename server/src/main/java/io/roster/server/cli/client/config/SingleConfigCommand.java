@@ -25,7 +25,9 @@ import picocli.CommandLine.Parameters;
 /** A command about one configuration. */
 abstract class SingleConfigCommand extends ServerCommand {
 
-    static final String OLDER_CHECK = "this older server does not check a configuration of the type text by its name";
+    static final String OLDER_CHECK =
+            "the syntax may not have been checked: this older server skips configurations of the"
+                    + " type text, whatever their extension";
 
     @Parameters(index = "0", paramLabel = "CONFIG", description = "The name (data id) of the configuration.")
     private String name = "";
@@ -91,8 +93,9 @@ abstract class SingleConfigCommand extends ServerCommand {
 
     final PublishConfigRequest.Builder publication(Connection server, Configuration current, boolean isForced) {
         if (!isForced && !current.getEncryptedDataKey().isEmpty()) {
-            throw new CommandException(name + " is encrypted, and this command cannot encrypt"
-                    + " (expected: a client with the encryption plug-in, or --force)");
+            throw new CommandException(
+                    name + " is encrypted, and this command cannot encrypt. Publish it with a Nacos client that"
+                            + " has the encryption plug-in, or publish it anyway with --force");
         }
         PublishConfigRequest.Builder request =
                 PublishConfigRequest.newBuilder().setKey(key()).setStrict(true).setForce(isForced);

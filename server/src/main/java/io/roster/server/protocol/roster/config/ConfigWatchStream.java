@@ -384,7 +384,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         } else {
             log.error("the content of {} cannot be read", key, failure);
             refuse(RegistryException.of(
-                    RegistryException.Code.INTERNAL, "a content cannot be read; see the log of the server"));
+                    RegistryException.Code.INTERNAL, "the content cannot be read; see the server's log"));
         }
     }
 

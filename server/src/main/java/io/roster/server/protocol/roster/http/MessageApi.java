@@ -32,7 +32,7 @@ final class MessageApi implements HttpApi {
     @Override
     public void writeError(Exchange exchange, HttpError error) {
         String code = error instanceof MessageError known ? known.code() : code(error.status());
-        exchange.json(error.status(), new ErrorBody(code, error.text(), error.codedFor(exchange)));
+        exchange.json(error.status(), new ErrorBody(code, error.textFor(exchange), error.codedFor(exchange)));
     }
 
     /** The code of an error that the port itself has found. */

@@ -230,7 +230,8 @@ class ConfigAsCodeTest {
                     .map(result -> result.err())
                     .collect(Collectors.joining());
         }
-        assertThat(errors).contains("aborted: nothing was applied: another apply or change came first", "Repeat");
+        assertThat(errors)
+                .contains("aborted: nothing was applied: another apply or change happened at the same time", "Repeat");
     }
 
     @Test
@@ -238,7 +239,7 @@ class ConfigAsCodeTest {
         applyTwoFiles();
         server.run(0, "rollout start a.yaml --detach " + server.file("a: 2\n"));
         write("one/c.yaml", "c: 1\n");
-        assertThat(apply(0, "one")).contains("a rollout of another content is running");
+        assertThat(apply(0, "one")).contains("a rollout of different content is running");
         Files.delete(folder.resolve("one/a.yaml"));
         assertThat(apply(1, "one --prune --overwrite")).contains("a rollout is running");
         write("one/a.yaml", "a: 2\n");
@@ -254,7 +255,7 @@ class ConfigAsCodeTest {
         call("Publish {'key':{'namespace':'%s','dataId':'a.yaml'},'content':'x','gray':'g','rule':{'percent':100}}");
         server.run(0, "config diff a.yaml " + folder.resolve("one/a.yaml"));
         Files.delete(folder.resolve("one/a.yaml"));
-        assertThat(apply(1, "one --prune")).contains("canary versions");
+        assertThat(apply(1, "one --prune")).contains("gray versions");
 
         call("Publish {'key':{'namespace':'%s','dataId':'cipher-c'},'content':'AAAA','encryptedDataKey':'k'}");
         write("one/cipher-c", "hunter2");

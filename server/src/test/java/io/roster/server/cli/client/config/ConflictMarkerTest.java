@@ -90,7 +90,7 @@ class ConflictMarkerTest {
         String request = "{'key':{'dataId':'a.conf'},'content':'<<<<<<<\\na\\n=======\\n>>>>>>>'%s}";
 
         assertThat(call(1, "Config/Publish", request.formatted(",'strict':true,'checkOnly':true")))
-                .contains("content: line 1, column 1", "merge conflict");
+                .contains("was not published: line 1, column 1", "merge conflict");
         assertThat(call(1, "StartRollout", "{'publish':" + request.formatted(",'strict':true") + '}'))
                 .contains("merge conflict");
         assertThat(call(0, "Config/Publish", request.formatted(""))).contains("revision", "merge conflict");

@@ -106,7 +106,7 @@ class ImportProblemsTest {
         assertThat(server.run(1, "config import --force " + write("zip", Map.of("G/a b", "1", "G/c", ""))))
                 .contains("G/a b");
         assertThat(server.run(1, "config import " + write("directory", Map.of("G/c", ""))))
-                .contains("G/c is blank (expected: a content)");
+                .contains("G/c is blank (expected: at least a comment)");
     }
 
     @Test
