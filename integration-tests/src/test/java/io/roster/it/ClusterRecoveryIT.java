@@ -83,7 +83,7 @@ class ClusterRecoveryIT {
                 RosterClient client = cluster.server(0).client().build()) {
             client.registerInstance("orders", "127.0.1.0", 80);
             client.registerInstance("prices", "127.0.1.0", 80);
-            String ended = "client " + client.serverStatus().clientId() + " has ended";
+            String ended = "client " + client.serverStatus().clientId() + " was removed";
 
             cluster.pause(0);
             client.registerInstance(
@@ -138,9 +138,9 @@ class ClusterRecoveryIT {
 
             await().atMost(Timeouts.EVENT)
                     .until(() -> hasLogged(cluster, former, "ms: the client closed its stream")
-                            || hasLogged(cluster, former, "has ended"));
+                            || hasLogged(cluster, former, "was removed"));
             assertThat(list(cluster, former)).as("%s", program.output()).containsExactly("127.0.1.0");
-            cluster.server(former).awaitLine(line -> line.contains("may come back"));
+            cluster.server(former).awaitLine(line -> line.contains("keeps its instances if it reconnects"));
         }
     }
 

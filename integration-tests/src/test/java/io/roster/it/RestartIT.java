@@ -63,7 +63,7 @@ class RestartIT {
                 assertThat(consumer.getServices("")).isNotEmpty();
                 assertThat(events.subList(before, events.size()))
                         .allSatisfy(event -> assertThat(event.instances()).hasSize(2));
-                assertThat(printed(second, " is back, from ")).isEqualTo(warmStart.equals("true"));
+                assertThat(printed(second, " reconnected from ")).isEqualTo(warmStart.equals("true"));
             }
         } finally {
             late.destroyForcibly();
@@ -96,7 +96,7 @@ class RestartIT {
     /** How many clients have connected, or have returned to a server that knew them from its snapshot. */
     private static long connectedClients(RosterProcess server) {
         return server.output().stream()
-                .filter(line -> line.contains(" connected over ") || line.contains(" is back, from "))
+                .filter(line -> line.contains(" connected over ") || line.contains(" reconnected from "))
                 .count();
     }
 

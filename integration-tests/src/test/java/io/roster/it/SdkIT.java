@@ -109,7 +109,7 @@ class SdkIT {
 
     private static long resumptions(RosterProcess server) {
         return server.output().stream()
-                .filter(line -> line.contains(" is back, from "))
+                .filter(line -> line.contains(" reconnected from "))
                 .count();
     }
 

@@ -115,7 +115,7 @@ class DrainTest {
         register("test/later", "h");
         assertThat(site.ports("held")).containsExactly(1);
         assertThat(run(0, "undrain")).containsPattern("--zone h +3 .* yes +127.0.0.1 .* rewiring");
-        assertThat(run(1, "undrain --zone h -n test")).contains("is held in all namespaces");
+        assertThat(run(1, "undrain --zone h -n test")).contains("is drained in all namespaces");
         assertThat(site.ports("test/later")).isEmpty();
 
         run(0, "undrain --zone h");

@@ -161,7 +161,8 @@ class NetworkBackupTest extends Sites {
 
         site.publish("z", "after");
         leaving.close();
-        eventually(() -> assertThat(audited(site.operator())).anyMatch(each -> each.endsWith("the client has left")));
+        eventually(() ->
+                assertThat(audited(site.operator())).anyMatch(each -> each.endsWith("the client has disconnected")));
         assertThat(download(site.port()).err()).isEmpty();
 
         Files.copy(slow, file(), StandardCopyOption.REPLACE_EXISTING);

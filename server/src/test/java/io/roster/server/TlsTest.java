@@ -188,8 +188,14 @@ class TlsTest {
 
     @Test
     void inconsistentTlsSettingsAreRefused() {
-        refused(builder.set(Setting.TLS_CLIENT_AUTH, "optional")::start, "tls-client-auth", "tls-client-ca, too");
-        refused(builder.set(Setting.TLS_CLIENT_AUTH, "").set(Setting.TLS_KEY, "")::start, "tls-cert", "tls-key, too");
+        refused(
+                builder.set(Setting.TLS_CLIENT_AUTH, "optional")::start,
+                "tls-client-auth",
+                "only together with --tls-client-ca");
+        refused(
+                builder.set(Setting.TLS_CLIENT_AUTH, "").set(Setting.TLS_KEY, "")::start,
+                "tls-cert",
+                "only together with --tls-key");
         refused(builder.set(Setting.TLS_CLIENT_AUTH, "perhaps")::start, "perhaps", "none, optional or required");
     }
 

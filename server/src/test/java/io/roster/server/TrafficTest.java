@@ -432,10 +432,8 @@ class TrafficTest extends Sites {
         site.inherit("pr", "team");
 
         assertRefused(
-                Status.Code.FAILED_PRECONDITION,
-                "circle: test -> pr -> team -> test",
-                () -> site.inherit("test", "pr"));
-        assertRefused(Status.Code.FAILED_PRECONDITION, "circle: new -> new", () -> site.inherit("new", "new"));
+                Status.Code.FAILED_PRECONDITION, "cycle: test -> pr -> team -> test", () -> site.inherit("test", "pr"));
+        assertRefused(Status.Code.FAILED_PRECONDITION, "cycle: new -> new", () -> site.inherit("new", "new"));
         assertRefused(Status.Code.FAILED_PRECONDITION, "too many levels", () -> site.inherit("new", "pr"));
         assertRefused(Status.Code.FAILED_PRECONDITION, "too many levels", () -> site.inherit("test", "other"));
         assertRefused(Status.Code.NOT_FOUND, "did you mean: test?", () -> site.inherit("new", "tset"));

@@ -97,7 +97,9 @@ final class NacosRequests {
             slots.addAll(slots(type, slot.element(), depth));
         } else if (!expected.contains("an object")) {
             slots.add(
-                    expected.contains("a text") ? slot.filled(Filler.JSON_STRINGS) : slot.sampled(Filler.JSON_NUMBERS));
+                    expected.contains("a string")
+                            ? slot.filled(Filler.JSON_STRINGS)
+                            : slot.sampled(Filler.JSON_NUMBERS));
         } else if (expected(type, slot, "{\"any key\":[]}").isEmpty()) {
             slots.addAll(members(type, slot, INSTANCE_OR_CONFIG, depth + 1));
         } else {

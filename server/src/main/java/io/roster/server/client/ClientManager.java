@@ -274,7 +274,7 @@ public final class ClientManager {
         }
         usages.identify(client, info.principal());
         connects.increment();
-        log.info(ClientNetwork.logMarker(info.address()), "client {} is back, from {}", client.id(), info.address());
+        log.info(ClientNetwork.logMarker(info.address()), "client {} reconnected from {}", client.id(), info.address());
         return client;
     }
 
@@ -338,7 +338,7 @@ public final class ClientManager {
         }
         log.info(
                 ClientNetwork.logMarker(client.info().address()),
-                "client {} has ended: {}; it had {} registrations",
+                "client {} was removed: {}; registrations: {}",
                 client.id(),
                 message,
                 client.registrationCount());

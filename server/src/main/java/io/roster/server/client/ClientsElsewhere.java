@@ -57,7 +57,7 @@ public final class ClientsElsewhere {
         clients.close(
                 client,
                 CloseReason.LOST,
-                "it did not come back after " + client.home().member() + " was lost");
+                "it did not reconnect after " + client.home().member() + " was lost");
     }
 
     /** What other servers of the cluster have of the client with this session. */

@@ -62,7 +62,7 @@ public final class GracePeriods {
             }
             log.info(
                     ClientNetwork.logMarker(client.info().address()),
-                    "client {} may come back within {} ms{}: {}",
+                    "client {} disconnected, and keeps its instances if it reconnects within {} ms{}: {}",
                     client.id(),
                     begun.lengthMs(),
                     isExpected ? ", or while other clients reconnect" : "",
@@ -77,7 +77,8 @@ public final class GracePeriods {
     private void detectCrash(ConnectionBasedClient client, GracePeriod begun) {
         lost.accept(client, () -> {
             if (client.closeAfter(begun)) {
-                clients.release(client, CloseReason.ENDED, "its stream broke, and its instances refuse connections");
+                clients.release(
+                        client, CloseReason.ENDED, "its stream broke, and its instances do not accept connections");
             }
         });
     }

@@ -67,7 +67,7 @@ public final class RestoredClients {
         long leftMs = absence.startMs() + lengthMs - loop.nowMs();
         Runnable end = () -> {
             if (client.closeAfter(absence)) {
-                clients.release(client, CloseReason.LOST, "it did not return after the restart of the server");
+                clients.release(client, CloseReason.LOST, "it did not reconnect after the restart of the server");
             }
         };
         if (leftMs > 0) {

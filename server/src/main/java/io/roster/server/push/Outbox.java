@@ -118,7 +118,8 @@ public final class Outbox {
         SubscriptionState subscription = subscriptions.get(key);
         if (subscription == null) {
             if (subscriptions.size() >= maxSubscriptions) {
-                throw RegistryException.exhausted("subscriptions-per-client", maxSubscriptions, "unsubscribe some");
+                throw RegistryException.exhausted(
+                        "subscriptions-per-client", maxSubscriptions, "unsubscribe from some");
             }
             checkQuota();
             checkViews(service, view);
@@ -156,7 +157,7 @@ public final class Outbox {
     private void checkViews(ServiceName service, View view) {
         Map<ServiceName, Integer> counts = partialViews;
         if (!view.isAll() && counts != null && counts.getOrDefault(service, 0) >= MAX_VIEWS) {
-            throw RegistryException.exhausted("views of a service in one stream", MAX_VIEWS, "unsubscribe some");
+            throw RegistryException.exhausted("views of a service in one stream", MAX_VIEWS, "unsubscribe from some");
         }
     }
 

@@ -66,8 +66,8 @@ final class ClusterMembers implements MemberSource {
     @Override
     public void checkChangeable() throws IOException {
         if (!isFile()) {
-            throw new IOException(Setting.CLUSTER_MEMBERS.key() + " is " + text
-                    + " (expected: file:PATH, so that it can be changed)");
+            throw new IOException(
+                    Setting.CLUSTER_MEMBERS.key() + " is " + text + ", which the server cannot edit; use file:PATH");
         }
         Path directory = Path.of(text.substring(FILE.length())).toAbsolutePath().resolveSibling("");
         if (!Files.isWritable(directory)) {
@@ -194,7 +194,8 @@ final class ClusterMembers implements MemberSource {
         if (here.size() != 1) {
             throw invalid(
                     members,
-                    "this server once, with its cluster port " + port + "; set cluster-port if it is another one");
+                    "a list that contains this server once, with its cluster port " + port
+                            + "; if it should use another port, set --cluster-port");
         }
         List<Member> others = new ArrayList<>(members);
         others.remove(here.get(0));

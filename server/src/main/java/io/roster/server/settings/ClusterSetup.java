@@ -63,7 +63,8 @@ public final class ClusterSetup {
             throw ConfigException.of(
                     Setting.CLUSTER_MEMBERS,
                     values.text(Setting.CLUSTER_MEMBERS),
-                    "cluster-ca, too, or a loopback address for bind or cluster-bind, or insecure");
+                    "--cluster-ca to authenticate the members, or a loopback address for --bind or"
+                            + " --cluster-bind, or --insecure to let anyone join");
         }
     }
 

@@ -44,7 +44,10 @@ public final class ServerConfig {
         this.cluster = new ClusterSetup(this, values, tls);
         values.check();
         if (values.text(Setting.GRPC_PORT).isEmpty() && port() > 64_535) {
-            throw ConfigException.of(Setting.PORT, values.text(Setting.PORT), "at most 64535, or set grpc-port");
+            throw ConfigException.of(
+                    Setting.PORT,
+                    values.text(Setting.PORT),
+                    "at most 64535, because the gRPC port is 1000 higher; or set --grpc-port");
         }
 
         values.share(Setting.PRINCIPAL_SHARE);
@@ -112,7 +115,7 @@ public final class ServerConfig {
                 "bytes of names that clients listen to",
                 heldBytes() / 2,
                 values.share(Setting.PRINCIPAL_SHARE),
-                "listen to less, or raise max-held-bytes");
+                "listen to fewer names, or raise max-held-bytes");
     }
 
     private CheckedNetworks checkedNetworks() {
@@ -245,7 +248,7 @@ public final class ServerConfig {
         boolean hasUsers = !values.text(Setting.USERS).isEmpty();
         boolean insecure = values.flag(Setting.INSECURE);
         if (hasUsers && insecure) {
-            throw ConfigException.of(Setting.INSECURE, "true", "false if users is set");
+            throw ConfigException.of(Setting.INSECURE, "true", "either --insecure or --users, not both");
         }
         if (!hasUsers && !insecure && !isLoopback()) {
             throw ConfigException.of(
@@ -264,7 +267,9 @@ public final class ServerConfig {
         }
         if (users() == null) {
             throw ConfigException.of(
-                    Setting.SECRET_KEYS, text(Setting.SECRET_KEYS), "also --users FILE, which grants the secrets");
+                    Setting.SECRET_KEYS,
+                    text(Setting.SECRET_KEYS),
+                    "only together with --users FILE, whose grants decide who gets secrets");
         }
         return values.path(Setting.SECRET_KEYS);
     }

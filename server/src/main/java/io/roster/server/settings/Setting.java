@@ -16,7 +16,7 @@ public enum Setting {
             Group.SERVER,
             "127.0.0.1",
             ValueType.text("ADDRESS", "an address of this machine"),
-            "Address that both ports listen on. If other machines can reach it, users or insecure is required."),
+            "Address that both ports listen on. If other machines can reach it, --users or --insecure is required."),
     PORT(Group.SERVER, "8848", ValueType.PORT, "Main port: HTTP, gRPC and the console. 0: any free port."),
     GRPC_PORT(
             Group.SERVER,
@@ -62,14 +62,14 @@ public enum Setting {
             "3000",
             ValueType.millis(0, 600_000),
             "Time over which a stopping server redirects its clients to the other members, so that they"
-                    + " do not all reconnect at once. Precedes shutdown-grace."),
+                    + " do not all reconnect at once. This time comes before --shutdown-grace."),
     CLUSTER_CA(
             Group.CLUSTER,
             "",
             ValueType.FILE,
-            "CA certificates for mutual TLS between cluster members (PEM). If set, each member must "
-                    + "present its tls-cert. Required if other machines can reach the cluster port, unless "
-                    + "insecure is set."),
+            "CA certificates for mutual TLS between cluster members (PEM). If set, each member must present"
+                    + " its --tls-cert. Required if other machines can reach the cluster port, unless --insecure is"
+                    + " set."),
     CLUSTER_ADVERTISE(
             Group.CLUSTER,
             "",
@@ -125,16 +125,15 @@ public enum Setting {
             "60000",
             ValueType.millis(0, 3_600_000),
             "Maximum grace period: the time that a client may be disconnected before its instances are removed."
-                    + " Clients that"
-                    + " request more get this value. 0: no grace period.",
+                    + " A client that asks for a longer grace period gets this one. 0: no grace period.",
             "max-grace"),
     NACOS_GRACE_PERIOD(
             Group.LIVENESS,
             "40000",
             ValueType.millis(0, 3_600_000),
-            "How long the instances of a lost Nacos client on gRPC stay listed while they accept "
-                    + "connections. The Python client needs 30 s to register again. Shorten it if a proxy accepts"
-                    + " connections for applications that have stopped. Requires check-lost-clients."),
+            "Grace period of a disconnected Nacos gRPC client: its instances stay listed this long if they"
+                    + " still accept connections. The Python client needs 30 s to register again. Shorten it if a"
+                    + " proxy accepts connections for applications that have stopped. Requires check-lost-clients."),
     DATA_DIR(
             Group.SERVER,
             "",
@@ -147,8 +146,8 @@ public enum Setting {
             Group.SERVER,
             "true",
             ValueType.BOOLEAN,
-            "Save the state of the registry in data-dir and restore it at the next start. Restored clients have the"
-                    + " startup-grace to reconnect; restored leases start anew."),
+            "Save the state of the registry in data-dir and restore it at the next start. Restored clients"
+                    + " must reconnect within the startup grace. Restored leases start again from zero."),
     DURABLE(
             Group.SERVER,
             "true",
@@ -176,13 +175,18 @@ public enum Setting {
             ValueType.BOOLEAN,
             "Check heartbeats: mark instances without heartbeats as unhealthy, then remove them."),
     HEALTH_CHECK_PERIOD(
-            Group.LIVENESS, "5000", ValueType.millis(10, 3_600_000), "Time between two health checks.", "sweep-period"),
+            Group.LIVENESS,
+            "5000",
+            ValueType.millis(10, 3_600_000),
+            "Time between two health checks of an instance.",
+            "sweep-period"),
     HEARTBEAT_INTERVAL(
             Group.LIVENESS,
             "5000",
             ValueType.millis(1, Integer.MAX_VALUE),
-            "Interval at which clients should send heartbeats; a third of the shorter timeout if that is not longer. An"
-                    + " instance can override it with the metadata preserved.heart.beat.interval."),
+            "Interval at which clients should send heartbeats. If one of the two heartbeat timeouts is not"
+                    + " longer than this, a third of that timeout is used. An instance can override it with the"
+                    + " metadata preserved.heart.beat.interval."),
     HEARTBEAT_TIMEOUT(
             Group.LIVENESS,
             "15000",
@@ -200,8 +204,8 @@ public enum Setting {
             Group.LIVENESS,
             "0.5",
             ValueType.SHARE,
-            "Share of a service's instances (0 to 1) that may be lost at once; self-preservation "
-                    + "suspends further evictions. 1: self-preservation is off.",
+            "Share of a service's instances (0 to 1) that may be evicted at once. Beyond it,"
+                    + " self-preservation suspends evictions. 1: self-preservation is off.",
             "mass-loss-share"),
     SELF_PRESERVATION_MIN_INSTANCES(
             Group.LIVENESS,
@@ -226,14 +230,14 @@ public enum Setting {
             Group.LIVENESS,
             "5000",
             ValueType.number("COUNT", 1, 1_000_000),
-            "Maximum number of connections for health checks per second; further checks begin later."),
+            "Maximum number of connections for health checks per second; further checks are delayed."),
     CHECK_LOST_CLIENTS(
             Group.LIVENESS,
             "true",
             ValueType.BOOLEAN,
-            "Connect to the instances of a lost client: if they refuse the connection, the client has crashed, and"
-                    + " they are removed at once. Therefore, the server also connects to the instances of each new"
-                    + " client."),
+            "Detect crashes quickly: when a client disconnects, connect to its instances, and remove them"
+                    + " at once on \"connection refused\". To learn whether they are reachable at all, the server"
+                    + " also connects to the instances of each new client."),
     MAX_NAMESPACE_LENGTH(Group.REGISTRY_LIMITS, "64", ValueType.LENGTH, "Maximum length of a namespace."),
     MAX_GROUP_LENGTH(Group.REGISTRY_LIMITS, "128", ValueType.LENGTH, "Maximum length of a group."),
     MAX_NAME_LENGTH(Group.REGISTRY_LIMITS, "512", ValueType.LENGTH, "Maximum length of a service name."),
@@ -254,8 +258,9 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.COUNT_OR_0,
-            "Maximum number of connections to the gRPC port. If it is reached, the oldest connection "
-                    + "without an authorized call is closed, or else the new one. 0: 70% of the open file limit."),
+            "Maximum number of connections to the gRPC port. At the limit, the server closes the oldest"
+                    + " connection without an authorized call. If there is none, it closes the new one. 0: 70% of the"
+                    + " open file limit."),
     CONNECTIONS_PER_ADDRESS(
             Group.CONNECTION_LIMITS,
             "0",
@@ -295,33 +300,34 @@ public enum Setting {
             Group.REGISTRY_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of all services and registrations, by estimate; further ones are rejected. "
+            "Maximum estimated memory of all services and registrations; further ones are rejected. "
                     + "0: 40% of the heap."),
     REGISTRY_BYTES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of one client's registrations, by estimate. 0: a quarter of max-registry-bytes."),
+            "Maximum estimated memory of one client's registrations. 0: a quarter of max-registry-bytes."),
     MAX_HELD_BYTES(
             Group.REGISTRY_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory of all configurations without their contents, by estimate: attributes, rules and history."
-                    + " What clients listen to (long polls, watches, xDS) may use half as much in addition. 0: a fifth of"
-                    + " the heap."),
+            "Maximum estimated memory for the attributes, rules and history of all configurations, without"
+                    + " their content. Long polls, watches and xDS subscriptions may use half as much in addition. 0:"
+                    + " a fifth of the heap."),
     PRINCIPAL_SHARE(
             Group.REGISTRY_LIMITS,
             "0.5",
             ValueType.SHARE,
-            "Share of max-clients, max-instances, max-registry-bytes and what others leave of max-held-bytes that one user,"
-                    + " token or certificate can use. It can have as many subscriptions as this share of max-services. All"
-                    + " persistent instances count like those of one more user. No effect without users."),
+            "Quota of one user, token or certificate, as a share of max-clients, max-instances,"
+                    + " max-registry-bytes, max-services (for its subscriptions) and the part of max-held-bytes that"
+                    + " others do not use. All persistent instances together count as one more user. Requires --users"
+                    + " to have an effect."),
     REQUESTS_PER_SECOND(
             Group.CONNECTION_LIMITS,
             "50000",
             ValueType.COUNT,
-            "Maximum number of gRPC requests per second of one stream or connection. One user can send ten times as"
-                    + " many in all, HTTP requests included."),
+            "Maximum number of gRPC requests per second of one stream or connection. One user can send ten"
+                    + " times as many in total, HTTP requests included."),
     SLOW_CONSUMER_TIMEOUT(
             Group.CONNECTION_LIMITS,
             "300000",
@@ -338,9 +344,9 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum memory for requests on all ports, from their first bytes until they are answered; "
-                    + "a call that needs more is rejected. Requests that need more than 128 KiB leave a quarter "
-                    + "of it to others. 0: a quarter of the heap; less if the heap is below 256 MiB.",
+            "Maximum memory for requests on all ports, from their first bytes until the response; a call"
+                    + " that needs more is rejected. A quarter of it is kept for requests that need at most 128 KiB."
+                    + " 0: a quarter of the heap; less if the heap is below 256 MiB.",
             "max-unfinished-bytes"),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
@@ -400,7 +406,7 @@ public enum Setting {
             Group.DNS,
             "",
             ValueType.PORT,
-            "Port on which DNS queries are answered, over UDP and TCP. 53 is the standard port; 8053 "
+            "Port of the DNS server, for UDP and TCP. 53 is the standard port; 8053 "
                     + "needs no privileges. 0: any free port. Empty: no DNS."),
     DNS_ZONE(
             Group.DNS,
@@ -416,7 +422,7 @@ public enum Setting {
             Group.DNS,
             "127.0.0.0/8,::1,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,169.254.0.0/16,fc00::/7,fe80::/10",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
-            "Networks whose DNS queries are answered; others are rejected. DNS has no authentication."),
+            "Networks that may send DNS queries; queries from elsewhere are rejected. DNS has no authentication."),
     DNS_HIDDEN_NAMESPACES(
             Group.DNS,
             "",
@@ -460,8 +466,8 @@ public enum Setting {
             "",
             ValueType.text(
                     "URL", "an http or https URL without credentials or parameters, such as http://prometheus:9090"),
-            "Prometheus that runs the queries of canary rollouts (--fail-if). Operators of any configuration can "
-                    + "thereby read its metrics."),
+            "Prometheus that runs the queries of canary rollouts (--fail-if). Any user who can operate a"
+                    + " configuration can read its metrics through these queries."),
     PROMETHEUS_USER(
             Group.TRAFFIC,
             "",
@@ -506,8 +512,9 @@ public enum Setting {
             "",
             "none",
             ValueType.text("NETWORKS", "comma-separated addresses or networks such as 10.0.0.5,10.9.0.0/24"),
-            "Proxies and load balancers that name their clients with X-Forwarded-For, X-Real-IP or the PROXY protocol."
-                    + " List a TCP proxy only if it sends the PROXY header, or its clients can forge their addresses."),
+            "Proxies and load balancers that are trusted to report their clients' addresses with"
+                    + " X-Forwarded-For, X-Real-IP or the PROXY protocol. List a TCP proxy only if it sends the PROXY"
+                    + " header, or its clients can forge their addresses."),
     TOKEN_KEY(
             Group.SECURITY,
             "",

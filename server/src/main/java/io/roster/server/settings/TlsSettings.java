@@ -20,19 +20,24 @@ record TlsSettings(SettingValues values) {
         String authority = values.text(Setting.TLS_CLIENT_CA);
         TlsFiles.ClientAuth clientAuth = clientAuth();
         if (certificate.isEmpty()) {
-            mustBeEmpty(Setting.TLS_KEY, "tls-cert, too");
-            mustBeEmpty(Setting.TLS_CLIENT_CA, "tls-cert and tls-key, too");
+            mustBeEmpty(Setting.TLS_KEY, "only together with --tls-cert");
+            mustBeEmpty(Setting.TLS_CLIENT_CA, "only together with --tls-cert and --tls-key");
         } else if (key.isEmpty()) {
-            throw ConfigException.of(Setting.TLS_CERT, certificate, "tls-key, too");
+            throw ConfigException.of(Setting.TLS_CERT, certificate, "only together with --tls-key");
         }
         if (authority.isEmpty() != (clientAuth == TlsFiles.ClientAuth.NONE)) {
             throw ConfigException.of(
                     Setting.TLS_CLIENT_AUTH,
                     values.text(Setting.TLS_CLIENT_AUTH),
-                    authority.isEmpty() ? "tls-client-ca, too" : "optional or required beside tls-client-ca");
+                    authority.isEmpty()
+                            ? "only together with --tls-client-ca"
+                            : "optional or required, because --tls-client-ca is set");
         }
         if (values.flag(Setting.ALLOW_PLAIN_TEXT) && clientAuth == TlsFiles.ClientAuth.REQUIRED) {
-            throw ConfigException.of(Setting.ALLOW_PLAIN_TEXT, "true", "false while all clients need certificates");
+            throw ConfigException.of(
+                    Setting.ALLOW_PLAIN_TEXT,
+                    "true",
+                    "false, or --tls-client-auth optional: plaintext clients cannot present a certificate");
         }
         return certificate.isEmpty()
                 ? null
@@ -56,7 +61,8 @@ record TlsSettings(SettingValues values) {
         }
         TlsFiles own = files();
         if (own == null) {
-            throw ConfigException.of(Setting.CLUSTER_CA, values.text(Setting.CLUSTER_CA), "tls-cert and tls-key, too");
+            throw ConfigException.of(
+                    Setting.CLUSTER_CA, values.text(Setting.CLUSTER_CA), "only together with --tls-cert and --tls-key");
         }
         return new TlsFiles(
                 own.certificate(), own.key(), values.path(Setting.CLUSTER_CA), TlsFiles.ClientAuth.REQUIRED);

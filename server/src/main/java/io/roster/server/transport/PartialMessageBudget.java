@@ -180,7 +180,7 @@ public final class PartialMessageBudget {
             if (unknown.addAndGet(bytes) > max && total > SMALL_BYTES) {
                 unknown.addAndGet(-bytes);
                 throw RegistryException.exhausted(
-                                "too many long requests without known credentials; send them in a header, or try"
+                                "too many large requests without known credentials; send them in a header, or try"
                                         + " again later")
                         .retryAfter(RETRY_AFTER_MS);
             }

@@ -196,7 +196,7 @@ public final class Work {
     private static Work current() {
         Work work = CURRENT.get();
         if (work == null) {
-            throw new IllegalStateException("a caller's bytes are parsed outside Work.run");
+            throw new IllegalStateException("a client's bytes are parsed outside Work.run");
         }
         return work;
     }

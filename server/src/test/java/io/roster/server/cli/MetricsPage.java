@@ -84,6 +84,9 @@ final class MetricsPage {
         return """
         # Metrics
 
+        This page lists the metrics, beginning with those that answer the most common questions. To set up Prometheus, see
+        [Monitor Roster](monitoring.md#prometheus-and-grafana).
+
         Each server exposes Prometheus metrics at `/metrics` on its main port, including the standard `jvm_` and `process_`
         metrics. Metric names are stable across releases. If authentication is on, Prometheus needs a token with the role `read`
         in the namespace `*`. A [Grafana dashboard](monitoring/grafana-dashboard.json) and [alert rules](monitoring/alerts.yml)
@@ -108,8 +111,8 @@ final class MetricsPage {
 
         Only cluster members expose the metrics with the label `member`.
 
-        A lane is a bounded queue for one kind of work, such as `http`, `snapshot` or `audit`. Which lanes exist depends on the
-        features in use, and their names may change between releases.
+        A lane is a task queue of limited size for one kind of work, such as `http`, `snapshot` or `audit`.
+        Which lanes exist depends on the features in use, and their names may change between releases.
 
         %s
         ## Nacos-compatible metrics

@@ -74,7 +74,7 @@ final class SettingsPage {
                 row("length of an instance's IP address or host name", number(Limits.IP_LENGTH) + " characters"),
                 row("weight of an instance", "0 to " + constant("core.model.Limits", "MAX_WEIGHT")),
                 row(
-                        "messages of one stream that are handled but not yet answered",
+                        "messages of one stream that are waiting for their response",
                         constant("transport.grpc.GrpcOutboundStream", "WINDOW")
                                 + "; the server reads further ones when the client has read its responses"),
                 row("concurrent calls on one gRPC connection", constant(grpc, "MAX_CALLS_PER_CONNECTION")),

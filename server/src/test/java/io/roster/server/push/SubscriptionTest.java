@@ -104,7 +104,7 @@ class SubscriptionTest {
         node.settle();
         node.transcript().hasLines("""
             r > unsubscribe orders
-            r < no such subscription
+            r < no matching subscription
             """);
     }
 

@@ -85,7 +85,7 @@ class ClusterMembersTest {
     @Test
     void onlyAFileCanBeChanged() {
         ClusterMembers source = new ClusterMembers("127.0.0.1:7848", "127.0.0.1", 7_848, 3);
-        assertThatThrownBy(() -> source.change("127.0.0.1:7948", true)).hasMessageContaining("expected: file:PATH");
+        assertThatThrownBy(() -> source.change("127.0.0.1:7948", true)).hasMessageContaining("use file:PATH");
     }
 
     @Test

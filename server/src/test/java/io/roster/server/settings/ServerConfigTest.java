@@ -71,7 +71,7 @@ class ServerConfigTest {
         assertThatThrownBy(() -> config.with(Setting.CHECKED_NETWORKS, "127.0.0.0/8")
                         .limits()
                         .checkRules(elsewhere))
-                .hasMessageContaining("an address that checked-networks allows");
+                .hasMessageContaining("checked-networks allows");
     }
 
     @ParameterizedTest

@@ -126,7 +126,9 @@ public final class NativeDecoder {
             for (int i = 0; i < decoded.size(); i++) {
                 if (!seen.add(decoded.get(i).key())) {
                     throw RegistryException.invalid(
-                            "instances[" + i + "]", decoded.get(i).key().toString(), "no key twice in a batch");
+                            "instances[" + i + "]",
+                            decoded.get(i).key().toString(),
+                            "each instance only once in a batch");
                 }
                 if (decoded.get(i).isPersistent() != decoded.get(0).isPersistent()) {
                     throw RegistryException.invalid(
@@ -184,7 +186,7 @@ public final class NativeDecoder {
             throw RegistryException.invalid(
                     "labels",
                     labels.size() + " labels of " + length + " characters",
-                    "at most " + MAX_LABELS + " labels of " + LABELS_LENGTH + " characters in all");
+                    "at most " + MAX_LABELS + " labels of " + LABELS_LENGTH + " characters in total");
         }
         return labels;
     }

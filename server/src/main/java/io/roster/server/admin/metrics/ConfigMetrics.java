@@ -19,10 +19,10 @@ public record ConfigMetrics(Supplier<ConfigStats> stats, Rollouts rollouts) {
     private static void configs(Series all, ConfigStats stats) {
         var listened = all.gauge("roster_listened_configs", "Configurations that clients of this server listen to");
         stats.listened().forEach((protocol, count) -> listened.add(count, "protocol", protocol));
-        all.gauge("roster_configs", "Configurations that exist").add(stats.count());
+        all.gauge("roster_configs", "Number of configurations").add(stats.count());
         all.counter("roster_config_changes", "Configurations that were changed on this server")
                 .add(stats.changes());
-        all.counter("roster_config_reads", "Contents of configurations that this server has read")
+        all.counter("roster_config_reads", "Reads of configuration content on this server")
                 .add(stats.reads());
     }
 
@@ -35,7 +35,7 @@ public record ConfigMetrics(Supplier<ConfigStats> stats, Rollouts rollouts) {
                 .filter(each -> each.rollout().progress().pause() == null
                         && !each.reason().isEmpty())
                 .count();
-        all.gauge("roster_rollouts", "Canary rollouts of the cluster that have not ended")
+        all.gauge("roster_rollouts", "Canary rollouts of the cluster that are in progress, by state")
                 .add(running.size() - paused - waiting, "state", "running")
                 .add(waiting, "state", "waiting")
                 .add(paused, "state", "paused");

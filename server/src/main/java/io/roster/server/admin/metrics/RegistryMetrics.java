@@ -28,7 +28,7 @@ public record RegistryMetrics(
 
     /** The metrics of changes to the registry and of pushes to subscribers. */
     private void changes(Series all, RegistryStats stats) {
-        var commands = all.counter("roster_commands", "Executed changes of the registry");
+        var commands = all.counter("roster_commands", "Registry changes, by command and outcome");
         stats.commands().forEach(each -> {
             commands.add(each.applied(), "command", each.command(), "outcome", "applied");
             commands.add(each.refused(), "command", each.command(), "outcome", "refused");
@@ -42,12 +42,14 @@ public record RegistryMetrics(
         }
         all.counter("roster_added_registrations", "New registrations by clients of this server")
                 .add(stats.added());
-        all.counter("roster_queried_lists", "Lists that clients have asked for")
+        all.counter("roster_queried_lists", "Instance lists that clients have queried")
                 .add(queries.overRoster().sum(), "protocol", "roster")
                 .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
                 .add(queries.overHttp().sum(), "protocol", "http")
                 .add(queries.overDns().sum(), "protocol", "dns");
-        all.delays("roster_loop_delay_seconds", "How late the timers of event loops run")
+        all.delays(
+                        "roster_loop_delay_seconds",
+                        "Delay of the event loops' timers; long delays mean that the server is overloaded")
                 .add(pauses.delays());
     }
 
@@ -57,7 +59,7 @@ public record RegistryMetrics(
                 problems.stream().filter(AddressProblem::isUnreachable).count();
         all.gauge(
                         "roster_address_problems",
-                        "Registered addresses that are probably wrong; of at most 1,000 clients for each kind")
+                        "Registered addresses that are probably wrong; at most 1,000 clients are counted for each kind")
                 .add(unreachable, "kind", "unreachable")
                 .add(problems.size() - unreachable, "kind", "different");
     }

@@ -37,8 +37,9 @@ public record ServerMetrics(
         var lag = all.gauge(
                 "roster_member_lag_seconds",
                 "Replication lag: time until a change on this server is visible on another one");
-        var connected = all.gauge("roster_member_connected", "Whether another server of the cluster is connected");
-        var instances = all.gauge("roster_member_instances", "Registrations that clients of a server have made");
+        var connected =
+                all.gauge("roster_member_connected", "1 if this member of the cluster is connected, otherwise 0");
+        var instances = all.gauge("roster_member_instances", "Instances that are registered through this member");
         var waiting = all.gauge(
                 "roster_member_waiting_services", "Services with changes that were not sent to another server yet");
         var repairs = all.counter(
@@ -61,7 +62,7 @@ public record ServerMetrics(
         all.counter("roster_logins", "Login attempts")
                 .add(logins == null ? 0 : logins.accepted(), "outcome", "accepted")
                 .add(logins == null ? 0 : logins.refused(), "outcome", "refused");
-        all.gauge("roster_durable_writable", "Whether durable data can be written; 1 also if there is none")
+        all.gauge("roster_durable_writable", "0 while durable data cannot be written, otherwise 1")
                 .add(log.problem().isEmpty() ? 1 : 0);
         all.counter("roster_durable_failed_changes", "Changes of durable data through this server that failed")
                 .add(log.failedChanges());
@@ -73,13 +74,14 @@ public record ServerMetrics(
                 .add(Math.max(0, log.applied()));
         all.gauge("roster_durable_term", "Raft term; grows with each leader election")
                 .add(log.term());
-        all.gauge("roster_durable_bytes", "Data that a start of this server would read")
+        all.gauge("roster_durable_bytes", "Size of the durable data that this server would read at a restart")
                 .add(log.bytes());
     }
 
     private void problems(Series all) {
         List<Problem> present = problems.get();
-        var failing = all.gauge("roster_problem", "Whether this server has the problem; roster status has the reason");
+        var failing = all.gauge(
+                "roster_problem", "1 while this server has this kind of problem; roster status shows the reason");
         for (Problem.Kind kind : Problem.Kind.values()) {
             failing.add(present.stream().anyMatch(each -> each.kind() == kind) ? 1 : 0, "kind", Series.label(kind));
         }
@@ -103,8 +105,8 @@ public record ServerMetrics(
     }
 
     private void lanes(Series all) {
-        var running = all.gauge("roster_lane_running_tasks", "Tasks that run in a lane");
-        var waiting = all.gauge("roster_lane_waiting_tasks", "Tasks that wait in the queue of a lane");
+        var running = all.gauge("roster_lane_running_tasks", "Tasks that are running in a lane");
+        var waiting = all.gauge("roster_lane_waiting_tasks", "Tasks that are waiting in the queue of a lane");
         var finished = all.counter("roster_lane_finished_tasks", "Tasks that have ended, including failed ones");
         var rejected =
                 all.counter("roster_lane_rejected_tasks", "Tasks that were rejected because their lane was full");

@@ -34,8 +34,8 @@ final class AccessCommands {
 
     private static final String GRANT = "ROLE:NAMESPACE[:PREFIX]";
     private static final String GRANT_HELP =
-            "A permission: read, write or operate; a namespace or *; an optional service name prefix. "
-                    + "Can be repeated.";
+            "A permission, such as write:prod:orders. ROLE is read, write or operate. NAMESPACE can be *"
+                    + " for all. PREFIX limits the grant to services whose names begin with it. Can be repeated.";
 
     private AccessCommands() {}
 
@@ -94,7 +94,10 @@ final class AccessCommands {
         @Option(names = "--grant", paramLabel = GRANT, description = GRANT_HELP)
         private final List<String> grants = new ArrayList<>();
 
-        @Option(names = "--role", paramLabel = "NAME", description = "A role, such as ROLE_ADMIN. Can be repeated.")
+        @Option(
+                names = "--role",
+                paramLabel = "NAME",
+                description = "A named set of grants, such as ROLE_ADMIN. Can be repeated.")
         private final List<String> roles = new ArrayList<>();
 
         @Override
@@ -103,10 +106,10 @@ final class AccessCommands {
                     .setName(name)
                     .addAllGrants(grants(grants))
                     .addAllRoles(roles);
-            String password = Terminal.password("Password for " + name + " (empty: keep it)");
+            String password = Terminal.password("Password for " + name + " (leave empty to keep the current one)");
             SetUserResponse saved =
                     server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build());
-            print(saved, "Saved.", out);
+            print(saved, "Saved user " + name + '.', out);
             if (!saved.getNotice().isEmpty()) {
                 invocation.warn(saved.getNotice());
             }
@@ -124,7 +127,7 @@ final class AccessCommands {
                     server.operator()
                             .deleteUser(
                                     DeleteUserRequest.newBuilder().setName(name).build()),
-                    "Deleted.",
+                    "Deleted user " + name + '.',
                     out);
         }
     }
@@ -160,14 +163,14 @@ final class AccessCommands {
                             .deleteToken(DeleteTokenRequest.newBuilder()
                                     .setName(name)
                                     .build()),
-                    "Revoked.",
+                    "Revoked token " + name + '.',
                     out);
         }
     }
 
     @Command(
-            description = "Saves the server address, the paths of --ca, --cert and --key, and the login token for later"
-                    + " commands. The password is not saved.")
+            description = "Logs in to a server. Later commands use the saved address, login token and paths of"
+                    + " --ca, --cert and --key. The password is not saved.")
     static final class Login extends ServerCommand {
         @Option(
                 names = "--sso",
@@ -193,7 +196,8 @@ final class AccessCommands {
                             .build());
             SavedLogin login = connection.toSave(server);
             login.save();
-            out.println("Commands now ask " + login.server() + ". Saved in " + SavedLogin.file() + '.');
+            out.println(
+                    "Later commands will use " + login.server() + ". The login is saved in " + SavedLogin.file() + '.');
         }
     }
 }

@@ -44,7 +44,8 @@ final class RevokeCommand extends ServerCommand {
                 response.getAbsent()
                         ? "There is no user " + user
                                 + " at present; check the spelling. Earlier logins of that name are revoked."
-                        : "Revoked. New logins still work, so a leaked password must be changed first.",
+                        : "Revoked the existing logins. New logins still work: if a password has leaked and"
+                                + " you have not changed it yet, change it and run this command again.",
                 out);
     }
 }

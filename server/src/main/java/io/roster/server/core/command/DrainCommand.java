@@ -70,8 +70,9 @@ public record DrainCommand(
             if (!hasSelector(each) || !drain.scope().overlaps(each.scope())) {
                 left.add(each);
             } else if (!drain.scope().contains(each.scope())) {
-                throw RegistryException.precondition("the drain of the " + each.selector() + " is held in "
-                        + each.scope() + "; nothing was changed (expected: at least that scope)");
+                throw RegistryException.precondition(
+                        "nothing was changed: the " + each.selector() + " is drained in " + each.scope()
+                                + ", and a drain cannot be ended in part. Undrain it with that scope or a wider one");
             }
         }
         return List.copyOf(left);

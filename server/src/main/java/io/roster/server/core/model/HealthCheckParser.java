@@ -181,7 +181,8 @@ final class HealthCheckParser {
                 return new Count(results, of);
             }
         }
-        throw invalid(name + '=' + value, "1 to " + MAX_RESULTS + ", or a part of the last results such as 3/5");
+        throw invalid(
+                name + '=' + value, "1 to " + MAX_RESULTS + ", or a fraction such as 3/5 for 3 of the last 5 results");
     }
 
     private int port(String value) {

@@ -229,7 +229,8 @@ public record Limits(
             throw RegistryException.invalid(
                     "ip",
                     instance.key().ip(),
-                    "an address that checked-networks allows, because the metadata has " + HealthCheck.KEY);
+                    "an address that the server's setting checked-networks allows, because the metadata has "
+                            + HealthCheck.KEY);
         }
     }
 

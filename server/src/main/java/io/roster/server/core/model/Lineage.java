@@ -92,7 +92,7 @@ public final class Lineage {
         List<String> above = withAncestors(parent);
         String chain = id + " -> " + String.join(" -> ", above);
         if (above.contains(id)) {
-            throw RegistryException.precondition("parent: " + parent + " would make a circle: " + id + " -> "
+            throw RegistryException.precondition("parent: " + parent + " would create a cycle: " + id + " -> "
                     + String.join(" -> ", above.subList(0, above.indexOf(id) + 1)));
         }
         int below = descendants(id).stream()

@@ -56,7 +56,7 @@ public record ServiceFacts(
         ServiceFacts source = source();
         if (named(key).isEmpty() && !source.named(key).isEmpty()) {
             throw RegistryException.precondition("instance " + key + " of " + service + " is inherited from namespace "
-                    + source.service.namespace() + " (expected: an instance of this namespace; change it there)");
+                    + source.service.namespace() + "; change it there");
         }
     }
 

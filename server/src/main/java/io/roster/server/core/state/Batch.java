@@ -308,7 +308,7 @@ final class Batch implements ServiceObserver {
             return service.list().publish(service.list().isSubscribedSince(loggedSinceMs));
         } catch (RuntimeException | Error failure) {
             counters.failures.incrementAndGet();
-            log.error("the changes of {} cannot be published; its list is built again", service.name(), failure);
+            log.error("the changes of {} cannot be published; its list will be rebuilt", service.name(), failure);
             service.list().publishWhole();
             return true;
         }

@@ -136,7 +136,7 @@ final class Heartbeats {
             }
             case ENDED -> {
                 log.info(
-                        "instance {} of {} is removed: it sends no heartbeats and refuses connections",
+                        "instance {} of {} is removed: it sends no heartbeats and does not accept connections",
                         claim.instance().key(),
                         claim.service());
                 claims.deregister(claim, RemovalReason.CRASHED);

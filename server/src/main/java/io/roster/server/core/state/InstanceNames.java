@@ -263,9 +263,9 @@ public final class InstanceNames {
                 .limit(MAX_NAMED)
                 .toList();
         if (ips.size() > 1) {
-            throw RegistryException.precondition(
-                    "several hosts have registered " + Text.address(named.ip(), named.port())
-                            + " (expected: a listed address, such as " + String.join(", ", ips) + ")");
+            throw RegistryException.precondition("several hosts have registered "
+                    + Text.address(named.ip(), named.port())
+                    + "; name the instance by the address that consumers get, such as " + String.join(", ", ips));
         }
         return claims.isEmpty() ? null : claims.get(0);
     }

@@ -111,8 +111,9 @@ final class SelfPreservation {
             removals.removedLater = 0;
             counters.selfPreservationActivations.incrementAndGet();
             log.warn(
-                    "self-preservation of {} begins: of {} instances {} are left and more would be removed; unless they"
-                            + " return or an operator decides, these are removed little by little within {} ms",
+                    "self-preservation of {} begins: of {} instances, {} are still alive, so further"
+                            + " evictions are suspended. Unless the lost instances return or an operator decides,"
+                            + " they are evicted gradually within {} ms",
                     service.name(),
                     Math.round(removals.expected()),
                     removals.alive(),
@@ -143,7 +144,7 @@ final class SelfPreservation {
         if (removals.isAnnounced && !removals.isHolding()) {
             removals.isAnnounced = false;
             log.warn(
-                    "self-preservation of {} ends: {} instances are alive, {} that were held back have been removed",
+                    "self-preservation of {} ends: instances alive: {}, suspended evictions carried out: {}",
                     service.name(),
                     removals.alive(),
                     removals.removedLater);
@@ -193,7 +194,8 @@ final class SelfPreservation {
         }
         if (finding == Finding.ENDED && !removals.isKeptByOperator()) {
             log.info(
-                    "instance {} of {} is removed: its client is lost, and it refuses connections",
+                    "instance {} of {} is removed: its client is disconnected, and the instance does not"
+                            + " accept connections",
                     claim.instance().key(),
                     claim.service());
             claims.deregister(claim, RemovalReason.CRASHED);
@@ -220,9 +222,9 @@ final class SelfPreservation {
     void resolve(@Nullable ServiceState service, ServiceName name, HeldRemovalsDecision decision) {
         RecentRemovals removals = service == null ? null : service.recentRemovals();
         if (service == null || removals == null || !removals.isHolding()) {
-            throw RegistryException.notFound("no removals of " + name + " are held back");
+            throw RegistryException.notFound("service " + name + " has no suspended evictions");
         }
-        log.info("operator decides on {} held removals of {}: {}", removals.heldCount(), name, decision);
+        log.info("an operator decided on the suspended evictions ({}) of {}: {}", removals.heldCount(), name, decision);
         removals.decide(decision);
         removeWhatMayGo(service, removals);
     }

@@ -92,7 +92,8 @@ final class ServiceEditor implements EditableService {
         shard.remoteClaims.refuseIfLate(service, requests);
         for (RegistrationRequest request : requests) {
             if (!shard.claims.register(service, unmarked(service, request))) {
-                throw RegistryException.unavailable("client " + request.client().id() + " has just ended; try again");
+                throw RegistryException.unavailable(
+                        "client " + request.client().id() + " has just been removed; try again");
             }
             shard.remoteClaims.removeReplaced(service, request);
         }
@@ -296,7 +297,7 @@ final class ServiceEditor implements EditableService {
         if (override == null) {
             log.info("the override of {} in {} is removed", key, name);
         } else {
-            log.info("operator overrides {} of {}: {}", key, name, override);
+            log.info("an operator set an override for {} of {}: {}", key, name, override);
         }
     }
 

@@ -165,6 +165,7 @@ public final class AuditLog {
         refusals.increment();
         log.warn(
                 ClientNetwork.logMarker(event.from()),
+                // Fixed text: log filters and alerts match it.
                 "REFUSED caller={} from={} action={} on={}: {}",
                 event.caller(),
                 event.from(),

@@ -100,8 +100,9 @@ public final class AccountEditor {
     private static RegistryException withoutPassword(Principal caller) {
         String problem = caller.name() + " has no password on this server";
         return caller.isForeign()
-                ? RegistryException.precondition(problem + " (expected: a change at its identity provider)")
-                : RegistryException.denied(caller.name(), problem + " (expected: a user, not a token or certificate)");
+                ? RegistryException.precondition(problem + "; change the password at the identity provider")
+                : RegistryException.denied(
+                        caller.name(), problem + ", because it is a token or a certificate, not a user");
     }
 
     /** Gives a user of the durable data another password. NOT_FOUND if there is no such user. */
@@ -127,7 +128,7 @@ public final class AccountEditor {
                     throw RegistryException.invalid("password", "", ErrorText.NEW_PASSWORD.of());
                 }
             } else if (present.kind() != PrincipalView.Kind.USER) {
-                throw RegistryException.invalid("name", name, "not the name of a token");
+                throw RegistryException.invalid("name", name, "a name that no token has");
             }
             String kept = present == null ? "" : present.secret();
             return new AccountCommand.PutAccount(new Account(
@@ -163,7 +164,7 @@ public final class AccountEditor {
     public void checkCopy(Account user) {
         Account present = find(user.name());
         if (!Passwords.isHash(user.secret())) {
-            throw RegistryException.precondition("the source does not give the hash of its password");
+            throw RegistryException.precondition("the source registry does not provide the hash of its password");
         } else if (present == null || present.kind() != PrincipalView.Kind.USER) {
             checkNew(user.name());
         }
@@ -231,7 +232,8 @@ public final class AccountEditor {
         int end = name.indexOf('#');
         if (end >= 0 && users.directory().hasProvider(name.substring(0, end))) {
             throw RegistryException.precondition(Text.shown(name)
-                    + " belongs to an identity provider (expected: a change there, or of its rules in the users file)");
+                    + " belongs to an identity provider; change the user there, or change the"
+                    + " provider's rules in the users file");
         }
     }
 
@@ -280,7 +282,7 @@ public final class AccountEditor {
     /** Checks only the size; whether the roles exist is decided when the command is applied. */
     private static List<String> checkedRoles(List<String> roles) {
         if (roles.size() > MAX_ROLES || roles.stream().anyMatch(role -> role.length() > MAX_NAME_LENGTH)) {
-            throw RegistryException.invalid("roles", "too large", "at most " + MAX_ROLES + " names of roles");
+            throw RegistryException.invalid("roles", "too large", "at most " + MAX_ROLES + " role names");
         }
         return roles;
     }

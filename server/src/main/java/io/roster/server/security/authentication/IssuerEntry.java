@@ -51,7 +51,8 @@ record IssuerEntry(
         String wanted = nullToEmpty(audience).strip();
         if (wanted.isEmpty() && !client.exists()) {
             throw file.unusable(
-                    "has no use for the issuer " + name, "clientId for people, audience for applications, or both");
+                    "has neither clientId nor audience for the issuer " + name,
+                    "clientId for people, audience for applications, or both");
         }
         // An issuer that is never called can have any name.
         if (id.isEmpty() || keysFile == null || client.exists()) {
@@ -65,7 +66,8 @@ record IssuerEntry(
                 caFile == null ? null : checkedCa(reader, caFile),
                 client);
         if (!reader.directory().addIssuer(new TrustedIssuer(settings, provider))) {
-            throw file.unusable("has the issuer and audience of " + name + " twice", "another audience for each entry");
+            throw file.unusable(
+                    "has the issuer and audience of " + name + " twice", "a different audience for each entry");
         }
     }
 
@@ -74,7 +76,8 @@ record IssuerEntry(
         if (id.isEmpty()
                 && (clientSecret != null || deviceClientId != null || scopes != null || redirectUris != null)) {
             throw file.unusable(
-                    "has no clientId for " + name, "one beside clientSecret, deviceClientId, scopes and redirectUris");
+                    "has no clientId for " + name,
+                    "a clientId, which clientSecret, deviceClientId, scopes and redirectUris require");
         }
         List<String> consoles =
                 file.present(redirectUris).stream().map(String::strip).toList();
@@ -100,7 +103,8 @@ record IssuerEntry(
     private ProviderClient deviceClient(UsersFile file, ProviderClient console) throws UnusableFileException {
         String id = nullToEmpty(deviceClientId).strip();
         if (id.isEmpty() && deviceClientSecret != null) {
-            throw file.unusable("has no deviceClientId for " + name, "one beside deviceClientSecret");
+            throw file.unusable(
+                    "has no deviceClientId for " + name, "a deviceClientId, which deviceClientSecret requires");
         }
         return id.isEmpty()
                 ? console
@@ -130,7 +134,7 @@ record IssuerEntry(
             keys = JWKSet.parse(SettingFiles.text("keysFile", path, MAX_KEYS_BYTES, KEYS))
                     .toPublicJWKSet();
         } catch (ParseException | RuntimeException malformed) {
-            throw new UnusableFileException("keysFile", path, "is not valid JSON of this format", KEYS);
+            throw new UnusableFileException("keysFile", path, "is not a valid key set", KEYS);
         }
         if (keys.isEmpty()) {
             throw new UnusableFileException("keysFile", path, "contains no public key", KEYS);

@@ -144,7 +144,7 @@ public final class Issuers {
                     "iat",
                     known.issuedMs() == 0 ? "missing" : Instant.ofEpochMilli(known.issuedMs()),
                     "a token that was issued after the logins of " + name
-                            + " were revoked. If a clock was ahead then, revoke them again");
+                            + " were revoked. If the server's clock was ahead at that time, revoke them again");
         }
         return Objects.requireNonNullElse(directory.current(known.principal()), known.principal())
                 .provenBy(new VerifiedCredential.Issued(known.signer(), directory.mark(name), known.endMs()));

@@ -81,7 +81,7 @@ record ProviderReader(UsersFile file, UserDirectory directory) {
         }
         List<String> roles = file.present(entry.roles());
         if (grants.isEmpty() && roles.isEmpty()) {
-            throw file.unusable("has a rule that gives nothing for " + name, "grants or roles");
+            throw file.unusable("has a rule without grants or roles for " + name, "grants or roles");
         }
         if (!roles.stream().allMatch(Principal::isName)) {
             throw file.unusable("has a rule with an invalid role name for " + name, Principal.NAMES);

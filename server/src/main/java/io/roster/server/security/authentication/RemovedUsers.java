@@ -56,7 +56,7 @@ final class RemovedUsers {
         return attempt(name).exceptionally(failure -> {
             log.warn(
                     "the logins of the removed user {} are revoked only on this server and until it restarts: {}."
-                            + " It keeps trying to store the revocation",
+                            + " The server keeps trying to store the revocation",
                     name,
                     Futures.cause(failure).getMessage());
             return null;

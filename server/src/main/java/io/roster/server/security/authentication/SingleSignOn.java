@@ -184,7 +184,7 @@ public final class SingleSignOn {
                                         active.threads());
                             } catch (RejectedExecutionException full) {
                                 throw RegistryException.unavailable(
-                                        "too many logins wait for the identity provider; try again");
+                                        "too many logins are waiting for the identity provider; try again");
                             }
                         }));
     }
@@ -212,7 +212,7 @@ public final class SingleSignOn {
 
     public static RegistryException notConfigured() {
         return RegistryException.precondition(
-                "the server has no single sign-on (expected: an issuer with a clientId in the users file)");
+                "the server has no single sign-on. To turn it on, add an issuer with a clientId to the users file");
     }
 
     private LoginService.Login logIn(TrustedIssuer issuer, TokenClaims claims, String host) {

@@ -52,7 +52,10 @@ public record TokenKey(@Nullable Path given, Path directory) {
             if (!Files.exists(file)) {
                 create(file);
             } else if (!PrivateFiles.isPrivate(file)) {
-                log.error("{} was readable by other users: with this key they can create tokens", file);
+                log.error(
+                        "{} was readable by other users of this machine. Anyone who has copied this key can"
+                                + " create login tokens, so consider replacing it",
+                        file);
             }
         } catch (IOException failure) {
             throw UnusableFileException.unreadable(

@@ -66,7 +66,10 @@ public final class UserDirectory {
         for (Account account : durable.all()) {
             Principal principal = durable.principal(account);
             if (!all.add(principal)) {
-                log.warn("the durable account {} has no effect: the users file has the same name", account);
+                log.warn(
+                        "the account {} that was created through the API is ignored, because the users file"
+                                + " has an entry with the same name",
+                        account);
                 continue;
             }
             all.accounts.put(account.name(), account);
@@ -213,7 +216,9 @@ public final class UserDirectory {
         if (principal == null || principal.grants().isEmpty()) {
             throw RegistryException.denied(
                     matched.name(),
-                    "the rules give " + matched.name() + " no grants (expected: roles that exist and have grants)");
+                    "the rules give " + matched.name()
+                            + " no grants, because their roles do not exist or are empty. Ask an operator to"
+                            + " check these roles");
         }
         return principal;
     }

@@ -154,7 +154,7 @@ public final class UsersEditor implements AutoCloseable {
 
     private void replace(Consumer<ObjectNode> change) throws IOException {
         if (Files.isSymbolicLink(file)) {
-            throw new IOException("it is a link, so another program manages it");
+            throw new IOException("it is a symbolic link, so another tool probably manages it");
         }
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(file));
         ObjectNode users = (ObjectNode) JSON.readTree(file.toFile());

@@ -39,7 +39,7 @@ public final class FileWatcher implements AutoCloseable {
         /**
          * Reads the files.
          *
-         * @throws IOException if they are invalid or unreadable; the earlier content stays in force
+         * @throws IOException if they are invalid or unreadable; the previous version stays in use
          */
         void read() throws IOException;
     }
@@ -65,7 +65,8 @@ public final class FileWatcher implements AutoCloseable {
                 .filter(each -> each.isRejected)
                 .map(each -> new Problem(
                         Problem.Kind.FILE_RELOAD,
-                        "the earlier content of " + each.last.files() + " stays in force; see the server's log"));
+                        "the changed " + each.last.files()
+                                + " could not be loaded, so the previous version stays in use; see the server's log"));
     }
 
     /** Adds a task to each check. It must neither block nor throw. */
@@ -135,11 +136,11 @@ public final class FileWatcher implements AutoCloseable {
                 log.info("reloaded {}", now.files());
             } catch (IOException unusable) {
                 isRejected = true;
-                log.error("NOT RELOADED, the earlier content stays in force: {}", unusable.getMessage());
+                log.error("NOT RELOADED, the previous version stays in use: {}", unusable.getMessage());
             } catch (RuntimeException | Error failure) {
                 isRejected = true;
                 // Not thrown again: the other files must still be checked.
-                log.error("NOT RELOADED, the earlier content stays in force: {}", now.files(), failure);
+                log.error("NOT RELOADED, the previous version stays in use: {}", now.files(), failure);
             }
         }
     }

@@ -26,7 +26,7 @@ public final class SettingFiles {
         } catch (IOException failure) {
             throw UnusableFileException.unreadable(setting, file, failure, expected);
         }
-        throw new UnusableFileException(setting, file, "is longer than " + maxBytes + " bytes", expected);
+        throw new UnusableFileException(setting, file, "is larger than " + maxBytes + " bytes", expected);
     }
 
     /** The same for a text as editors save it: in UTF-8 or UTF-16, with a byte order mark, with spaces that do not break. */

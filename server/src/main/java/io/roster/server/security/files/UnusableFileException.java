@@ -22,7 +22,7 @@ public final class UnusableFileException extends IOException {
         String reason = failure instanceof NoSuchFileException
                 ? "does not exist"
                 : failure instanceof AccessDeniedException
-                        ? "cannot be read (no access)"
+                        ? "cannot be read: permission denied"
                         : "cannot be read: " + PrivateFiles.problem(failure);
         return new UnusableFileException(setting, file, reason, expected);
     }

@@ -94,7 +94,7 @@ public record IssuedToken(JWT jwt, JWTClaimsSet claims) {
     public long endMs() {
         Date expiry = claims.getExpirationTime();
         if (expiry == null) {
-            throw invalid("exp", "missing", "a time of expiry");
+            throw invalid("exp", "missing", "an expiration time");
         }
         return expiry.toInstant().toEpochMilli() + CLOCK_SKEW_MS;
     }

@@ -183,7 +183,11 @@ public final class IssuerKeys {
 
     private synchronized void onFailure(String reason) {
         if (!reason.equals(problem)) {
-            log.warn("cannot load the keys of the issuer {}, {} stay in use: {}", issuer.name(), keys.size(), reason);
+            log.warn(
+                    "cannot load the keys of the issuer {} (known keys that stay in use: {}): {}",
+                    issuer.name(),
+                    keys.size(),
+                    reason);
         }
         problem = reason;
     }

@@ -124,8 +124,9 @@ public final class LoginFlows {
     public DeviceLogin startDevice() {
         return run(null, endpoints -> {
             if (!endpoints.has(DEVICE_ENDPOINT)) {
-                throw RegistryException.precondition(issuer.name() + " has no device flow (expected: " + DEVICE_ENDPOINT
-                        + " in its discovery document)");
+                throw RegistryException.precondition(
+                        issuer.name() + " has no device flow: its discovery document lacks " + DEVICE_ENDPOINT
+                                + ". Enable the device flow at the provider");
             }
             List<ProviderError> errors = new ArrayList<>();
             for (DeviceRequests.Start start : DeviceRequests.starts(device, endpoints, scope.toString())) {
@@ -212,7 +213,7 @@ public final class LoginFlows {
         var unused = token.verify(issuer.id(), clientId, keys);
         Map<String, Object> all = token.claims().toJSONObject();
         if (nonce != null && !nonce.equals(all.get("nonce"))) {
-            throw IssuedToken.invalid("nonce", "wrong", "that of this login");
+            throw IssuedToken.invalid("nonce", "wrong", "the value that this login has sent");
         }
         if (!clientId.equals(all.getOrDefault("azp", clientId))) {
             throw IssuedToken.invalid("azp", all.get("azp"), clientId);

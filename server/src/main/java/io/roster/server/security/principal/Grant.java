@@ -18,7 +18,7 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
     /** Stands for every namespace. */
     public static final String EVERY = "*";
 
-    public static final String PREFIXES = "the beginning of names, with a star only at its end";
+    public static final String PREFIXES = "a name prefix, with * only at its end";
 
     /** What a grant is about. */
     public enum Scope {

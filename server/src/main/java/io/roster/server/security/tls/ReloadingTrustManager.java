@@ -51,7 +51,7 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
             }
             throw new GeneralSecurityException("this JDK has no trust manager for X.509");
         } catch (GeneralSecurityException | IOException failure) {
-            throw authorities.unusable("cannot be used: " + failure.getMessage(), "certificates of authorities");
+            throw authorities.unusable("cannot be used: " + failure.getMessage(), "CA certificates");
         }
     }
 

@@ -43,7 +43,7 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
             ServerCertificate read =
                     new ServerCertificate(certificateFile.path(), certificate, alias, keyManager(alias, chain, key));
             if (!read.problem().isEmpty()) {
-                log.error("{}; clients refuse it", read.problem());
+                log.error("{}; clients will reject it", read.problem());
             }
             return read;
         } catch (GeneralSecurityException | IOException failure) {

@@ -46,6 +46,6 @@ final class DnsDatagramHandler extends SimpleChannelInboundHandler<DatagramPacke
     /** The socket stays open: other clients use it, too. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        log.debug("a datagram was not answered", failure);
+        log.debug("failed to respond to a DNS query over UDP", failure);
     }
 }

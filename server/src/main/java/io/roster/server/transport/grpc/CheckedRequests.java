@@ -103,7 +103,7 @@ final class CheckedRequests {
             try {
                 byte[] bytes = RequestBytes.read(stream, maxBytes);
                 if (bytes.length > maxBytes) {
-                    return new Refused(RegistryException.exhausted(limit, maxBytes, "send a shorter message"));
+                    return new Refused(RegistryException.exhausted(limit, maxBytes, "send a smaller message"));
                 }
                 PartialMessageTracer.reserve(ElementLimit.check(bytes, type.getDescriptorForType()));
                 return type.getParserForType().parseFrom(bytes);

@@ -114,8 +114,8 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         watch.call.setOnReadyHandler(() -> watch.update(status()));
         watch.call.setOnCancelHandler(() -> remove(peer, watch));
         if (!add(peer, watch)) {
-            watch.end(Status.RESOURCE_EXHAUSTED.withDescription("watches: " + MAX_WATCHES_PER_CONNECTION
-                    + " are open on this connection (remedy: use them, or open another connection)"));
+            watch.end(Status.RESOURCE_EXHAUSTED.withDescription("health watches on this connection: limit of "
+                    + MAX_WATCHES_PER_CONNECTION + " reached (reuse one, or open another connection)"));
             return;
         }
         watch.update(status());

@@ -74,7 +74,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
                 onOpen();
                 revocable = CallerAttributes.endWhenRevoked(attributes, revoked -> onLoop(() -> refuse(revoked)));
             } catch (RegistryException refusal) {
-                log.debug("stream from {} refused: {}", peer.address(), refusal.getMessage());
+                log.debug("stream from {} rejected: {}", peer.address(), refusal.getMessage());
                 refuse(refusal);
             }
         });

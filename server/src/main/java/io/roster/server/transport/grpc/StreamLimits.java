@@ -40,7 +40,7 @@ public final class StreamLimits {
         this.maxPerAddress = maxPerAddress;
         this.max = max;
         this.rate = rate;
-        this.rejections = new RejectionCounter(log, "streams refused", rate::now);
+        this.rejections = new RejectionCounter(log, "streams rejected", rate::now);
     }
 
     /**

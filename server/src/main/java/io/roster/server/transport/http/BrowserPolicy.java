@@ -75,10 +75,11 @@ final class BrowserPolicy {
         }
         String site = request.header("Sec-Fetch-Site");
         if (site != null && !site.equals("same-origin") && !site.equals("none")) {
-            throw refusal("Sec-Fetch-Site", site, "same-origin, or an Origin of the setting cors-origins", "");
+            throw refusal("Sec-Fetch-Site", site, "same-origin, or an Origin that --cors-origins allows", "");
         }
         if (site == null && origin != null && !isOwn(origin, host)) {
-            throw refusal("Origin", origin, "that of this server, or one of the setting cors-origins", PROXY_ADVICE);
+            throw refusal(
+                    "Origin", origin, "the origin of this server, or one that --cors-origins allows", PROXY_ADVICE);
         }
     }
 

@@ -22,7 +22,7 @@ public final class Download {
     public void send(byte[] part, long timeoutMs) throws IOException {
         // Checked before, not after: a client may leave as soon as it has the last part.
         if (!connection.channel().isActive()) {
-            throw new IOException("the client has left");
+            throw new IOException("the client has disconnected");
         }
         CompletableFuture<Boolean> written = new CompletableFuture<>();
         connection.send(new DefaultHttpContent(Unpooled.wrappedBuffer(part)), () -> written.complete(true));

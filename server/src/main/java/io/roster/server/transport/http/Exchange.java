@@ -384,7 +384,7 @@ public final class Exchange {
         try {
             executor.execute(() -> guard(answer));
         } catch (RejectedExecutionException closed) {
-            log.debug("{} is not answered: the port is closed", action());
+            log.debug("{} gets no response: the port is closed", action());
         }
     }
 
@@ -398,7 +398,7 @@ public final class Exchange {
             try {
                 fail(new HttpError(500, HttpError.Kind.OTHER, "the server failed; see its log", 0));
             } catch (RuntimeException | Error again) {
-                log.error("{} gets no answer", action(), again);
+                log.error("{} gets no response", action(), again);
                 Connections.closeNow(connection.channel());
             }
         }

@@ -202,7 +202,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 408,
                 HttpError.Kind.OTHER,
                 "the body has not arrived within " + handler.idleMs() / 2
-                        + " ms; there is more time if the credentials are in a header",
+                        + " ms; to get more time, send the credentials in a header",
                 0));
     }
 

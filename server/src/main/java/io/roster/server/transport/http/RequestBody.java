@@ -77,7 +77,7 @@ final class RequestBody {
     /**
      * Adds a part; it is not released.
      *
-     * @throws HttpError if the body is too long, or if it is not small and the memory is used up
+     * @throws HttpError if the body is too large, or if it is not small and the memory is used up
      */
     void add(ByteBuf part) {
         int more = part.readableBytes();
@@ -97,7 +97,7 @@ final class RequestBody {
 
     /** The refusal of a body that is longer than the maximum. */
     static HttpError tooLong(int maxBytes) {
-        return HttpError.of(413, "the body is too long (expected: at most " + maxBytes + " bytes)");
+        return HttpError.of(413, "the body is too large (expected: at most " + maxBytes + " bytes)");
     }
 
     /** Begins the next part, which is not longer than what has arrived. */

@@ -107,7 +107,8 @@ final class RequestHandler {
             return HttpError.of(
                     414, "the request line is too long (expected: at most " + limits.headerBytes() + " bytes)");
         } else if (cause instanceof TooLongHttpHeaderException) {
-            return HttpError.of(431, "the headers are too long (expected: at most " + limits.headerBytes() + " bytes)");
+            return HttpError.of(
+                    431, "the headers are too large (expected: at most " + limits.headerBytes() + " bytes)");
         }
         String reason = String.valueOf(cause.getMessage());
         return HttpError.of(

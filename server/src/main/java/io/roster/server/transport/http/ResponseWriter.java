@@ -159,7 +159,7 @@ final class ResponseWriter {
 
     private void beginStream(HttpResponse response) {
         if (!isAnswered.compareAndSet(false, true)) {
-            throw new IllegalStateException("the request has its answer already");
+            throw new IllegalStateException("the request already has a response");
         }
         isStream = true;
         connection.begin(response, () -> {});

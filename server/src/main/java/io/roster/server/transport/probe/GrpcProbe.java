@@ -53,7 +53,7 @@ final class GrpcProbe implements StreamObserver<HealthCheckResponse> {
         Status status = Status.fromThrowable(failure);
         switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> probe.endLate();
-            case UNIMPLEMENTED -> probe.end(Outcome.FAILED, "the instance has no service grpc.health.v1.Health");
+            case UNIMPLEMENTED -> probe.end(Outcome.FAILED, "the instance does not implement grpc.health.v1.Health");
             case NOT_FOUND -> probe.end(Outcome.FAILED, "the instance does not know this service");
             case UNAVAILABLE -> {
                 if (status.getCause() instanceof SSLException) {

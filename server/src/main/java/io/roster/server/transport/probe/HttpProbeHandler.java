@@ -74,7 +74,7 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         if (part.decoderResult().isFailure()) {
-            probe.end(Outcome.FAILED, "the answer is no HTTP response");
+            probe.end(Outcome.FAILED, "the response is not HTTP");
             context.close();
             return;
         }
@@ -98,7 +98,7 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        probe.end(Outcome.FAILED, "the instance closed the connection without an answer");
+        probe.end(Outcome.FAILED, "the instance closed the connection without a response");
     }
 
     @Override

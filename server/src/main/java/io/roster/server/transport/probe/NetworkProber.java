@@ -85,7 +85,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
         try {
             names.execute(() -> resolve(host, port, check, done));
         } catch (RegistryException busy) {
-            done.accept(ProbeResult.notRun("too many host names wait to be resolved"));
+            done.accept(ProbeResult.notRun("too many host names are waiting to be resolved"));
         }
     }
 
@@ -102,7 +102,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     private void connect(Probe probe) {
         if (!networks.allows(probe.address().getAddress())) {
-            probe.end(Outcome.NOT_RUN, "the server must not connect to this address");
+            probe.end(Outcome.NOT_RUN, "the server may not connect to this address; see --checked-networks");
             return;
         }
         try {

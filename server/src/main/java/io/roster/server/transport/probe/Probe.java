@@ -59,7 +59,7 @@ final class Probe {
 
     /** The timeout has passed. */
     void endLate() {
-        end(Outcome.NO_ANSWER, "no answer within " + check.timeoutMs() + " ms");
+        end(Outcome.NO_ANSWER, "no response within " + check.timeoutMs() + " ms");
     }
 
     /** The connection could not be opened. The errors of the system are found by their numbers: its texts are translated. */
@@ -73,9 +73,13 @@ final class Probe {
             end(Outcome.REFUSED, "connection refused");
         } else if (reason.contains("error(-104)") || reason.contains("reset")) {
             // The instance has accepted the connection and closed it at once.
-            end(check.type() == HealthCheck.Type.TCP ? Outcome.PASSED : Outcome.FAILED, "accepted, then reset");
+            end(
+                    check.type() == HealthCheck.Type.TCP ? Outcome.PASSED : Outcome.FAILED,
+                    "the connection was accepted, then reset");
         } else if (OWN_FAULTS.matcher(reason).find()) {
-            end(Outcome.NOT_RUN, "this server could not connect: it has no files or ports left, or no permission");
+            end(
+                    Outcome.NOT_RUN,
+                    "this server could not connect: it has no file descriptors or ports left, or no permission");
         } else {
             end(
                     Outcome.NO_ANSWER,

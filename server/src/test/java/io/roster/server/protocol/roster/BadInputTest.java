@@ -123,7 +123,7 @@ class BadInputTest {
                                 instance("10.0.0.2", 80),
                                 instance("10.0.0.2", 80).setWeight(2)),
                         "register.instances[1]",
-                        "no key twice"),
+                        "each instance only once"),
                 invalid(
                         "one bad among good",
                         ClientMessages.register("orders", instance("10.0.0.2", 80), instance("10.0.0.3", -1)),

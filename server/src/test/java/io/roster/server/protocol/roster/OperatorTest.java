@@ -221,7 +221,7 @@ class OperatorTest {
                 () -> resolve("orders", ResolveHeldRemovalsRequest.Decision.DECISION_REMOVE),
                 Status.Code.NOT_FOUND,
                 "",
-                "no removals of");
+                "has no suspended evictions");
         RejectedStream.invalid(
                 () -> resolve("orders", ResolveHeldRemovalsRequest.Decision.DECISION_UNSPECIFIED),
                 "decision",
@@ -242,7 +242,7 @@ class OperatorTest {
                                 .build()),
                 Status.Code.NOT_FOUND,
                 "",
-                "no removals of");
+                "has no suspended evictions");
     }
 
     @Test

@@ -186,7 +186,7 @@ class IssuerTokensTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             k8s                    | k#s                   | without a valid name
-            "audience": "roster"   | "audience": " "       | has no use for the issuer k8s
+            "audience": "roster"   | "audience": " "       | has neither clientId nor audience for the issuer k8s
             "audience"             | "audiences"           | unknown key audiences
             "audience"             | "clientSecret"        | has no clientId for k8s
             "audience"             | "deviceClientId": "a", "audience" | has no clientId for k8s
@@ -198,7 +198,7 @@ class IssuerTokensTest {
             "rules"                | "clientId": "a", "redirectUris": ["http://roster.example/ui/"], "rules" | https
             "rules"                | "clientId": "a", "redirectUris": ["https://roster.example"], "rules" | ending in /ui/
             "value": "tools"       | "value": ""           | a rule without a condition
-            ["ROLE_ADMIN", "missing"] | []                 | a rule that gives nothing
+            ["ROLE_ADMIN", "missing"] | []                 | a rule without grants or roles
             """)
     void aWrongEntryIsNamedWithItsLine(String right, String wrong, String error) throws IOException {
         Path file = Files.writeString(folder.resolve("wrong.json"), USERS.replace(right, wrong));

@@ -112,7 +112,7 @@ class ProviderFaultsTest {
                         .token())
                 .isNotEmpty();
         assertRejected(token("first"), "try again");
-        assertThatThrownBy(logins.get(59)::join).hasMessageContaining("too many logins wait");
+        assertThatThrownBy(logins.get(59)::join).hasMessageContaining("too many logins are waiting");
         assertThatThrownBy(logins.get(60)::join).hasMessageContaining("too many logins from this address");
 
         provider.start();

@@ -119,7 +119,7 @@ class UsersEditorTest {
                 new Workers(),
                 () -> 0)) {
             assertThatThrownBy(() -> mounted.editor().deleteToken("robot").join())
-                    .hasMessageContaining("another program manages it");
+                    .hasMessageContaining("it is a symbolic link");
         }
     }
 }

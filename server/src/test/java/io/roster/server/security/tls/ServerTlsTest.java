@@ -125,7 +125,7 @@ class ServerTlsTest {
         Files.writeString(key, pem);
         refused("tls-key", "contains no private key");
         Files.writeString(key, "x".repeat(2 << 20));
-        refused("tls-key", "is longer than 1048576 bytes");
+        refused("tls-key", "is larger than 1048576 bytes");
     }
 
     @Test

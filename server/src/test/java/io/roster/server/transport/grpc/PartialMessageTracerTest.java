@@ -83,7 +83,7 @@ class PartialMessageTracerTest {
         first.inboundWireSize(10 * MIB);
         assertThatThrownBy(() -> second.inboundWireSize(10 * MIB))
                 .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("too many long requests without known credentials");
+                .hasMessageContaining("too many large requests without known credentials");
         second.inboundWireSize(PartialMessageBudget.SMALL_BYTES);
         GrpcConnection.onAuthorized(connection);
         second.inboundWireSize(10 * MIB);

@@ -124,7 +124,7 @@ class NetworkProberTest {
             prober.probe(LOOPBACK, listener.getLocalPort(), check, result::complete);
             ProbeResult found = result.get(1, TimeUnit.MINUTES);
             assertThat(found.outcome()).as(type).isEqualTo(Outcome.NO_ANSWER);
-            assertThat(found.detail()).as(type).isEqualTo("no answer within 300 ms");
+            assertThat(found.detail()).as(type).isEqualTo("no response within 300 ms");
             assertThat(found.tookMs()).as(type).isGreaterThanOrEqualTo(290);
         }
     }
@@ -251,6 +251,6 @@ class NetworkProberTest {
                 .build()
                 .start();
         opened.add(server::shutdownNow);
-        assertThat(probe(server.getPort(), "grpc").detail()).contains("no service grpc.health.v1.Health");
+        assertThat(probe(server.getPort(), "grpc").detail()).contains("does not implement grpc.health.v1.Health");
     }
 }

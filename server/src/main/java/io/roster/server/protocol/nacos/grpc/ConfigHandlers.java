@@ -163,7 +163,7 @@ public final class ConfigHandlers {
                 "content",
                 content.length + " bytes",
                 "at most " + EncodedServiceInfo.MAX_BYTES
-                        + " in JSON, because Nacos clients accept no longer messages");
+                        + " in JSON, because Nacos clients do not accept larger messages");
     }
 
     private static boolean isTooLong(byte[] content) {

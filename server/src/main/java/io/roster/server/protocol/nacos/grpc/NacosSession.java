@@ -251,7 +251,7 @@ final class NacosSession implements OutboundStream {
             // The client would lose its connection, and its own instances with it.
             log.warn(
                     ClientNetwork.logMarker(client.info().address()),
-                    "{} does not get the list of {}: it is too long for Nacos clients ({} bytes)",
+                    "{} does not get the list of {}: it is too large for Nacos clients ({} bytes)",
                     client,
                     list.service(),
                     list.bytes());
@@ -301,7 +301,7 @@ final class NacosSession implements OutboundStream {
         }
         configs.check();
         if (refused != null && !isReplaced && refused.mayBeRenewed(nowMs)) {
-            askToReconnect(null, leavingMs(), "it must repeat what was refused for its token");
+            askToReconnect(null, leavingMs(), "it must repeat the requests that were rejected because of its token");
         }
         if (!out.isReady()) {
             fanout.slowConsumers().add(this);
@@ -309,7 +309,8 @@ final class NacosSession implements OutboundStream {
         switch (detection.check(nowMs, client.lastActiveMs())) {
             case ALIVE -> {}
             case PROBE -> out.send(request("ClientDetectionRequest", json -> {}));
-            case LOST -> close(CloseReason.LOST, "it did not answer for 5 s after 20 s without a message");
+            case LOST ->
+                close(CloseReason.LOST, "it sent nothing for 20 s, and then did not respond to a probe within 5 s");
         }
     }
 
@@ -333,7 +334,10 @@ final class NacosSession implements OutboundStream {
 
     /** An operator wants the client to connect again: to this server or, with null, to any other one. */
     void move(@Nullable HostAndPort server) {
-        askToReconnect(server == null ? parts.anotherServer() : server, leavingMs(), "an operator has moved it");
+        askToReconnect(
+                server == null ? parts.anotherServer() : server,
+                leavingMs(),
+                "an operator has redirected it to another server");
     }
 
     /** A registration or a subscription was refused because its token is not valid. */

@@ -43,7 +43,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
         try {
             if (message.isTooLong() || message.refusal() != null) {
                 throw new IOException(
-                        "the message is too long (expected: at most " + PartialMessageBudget.PUBLIC_BYTES + " bytes)");
+                        "the message is too large (expected: at most " + PartialMessageBudget.PUBLIC_BYTES + " bytes)");
             }
             if (message.type().equals(SETUP)) {
                 setUp(SetupBody.read(message.body()), message.clientIp());
@@ -80,7 +80,8 @@ final class SetupStream extends StreamCall<InboundPayload> {
                 connection.id(), setup.info(connection.peer()).reporting(clientIp, ""), loop().nowMs());
         if (session != null) {
             refuse(RegistryException.of(
-                    RegistryException.Code.INVALID_ARGUMENT, "the connection is set up already (expected: one setup)"));
+                    RegistryException.Code.INVALID_ARGUMENT,
+                    "the connection is already set up; send only one setup request"));
             return;
         }
         if (!parts.clients().open(client)) {

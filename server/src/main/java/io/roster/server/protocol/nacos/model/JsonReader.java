@@ -180,7 +180,7 @@ public final class JsonReader {
 
     /** A text; empty if absent. */
     public String text() throws IOException {
-        return scalar("a text");
+        return scalar("a string");
     }
 
     /** A value of any kind: a text as it is, everything else as JSON. */
@@ -198,7 +198,7 @@ public final class JsonReader {
         }
         double number = number(text);
         if (number < Integer.MIN_VALUE || number > Integer.MAX_VALUE) {
-            throw unexpected("a number of 32 bits");
+            throw unexpected("a 32-bit integer");
         }
         return (int) number;
     }

@@ -234,7 +234,7 @@ final class ConnectSession {
     private void unsubscribe(long id, Unsubscribe unsubscribe) {
         ServiceName service = parts.decoder().service(unsubscribe.getService(), defaultNamespace);
         if (!outbox.unsubscribe(service, parts.decoder().view(unsubscribe.getView()))) {
-            throw RegistryException.notFound("this stream has no such subscription to " + service);
+            throw RegistryException.notFound("this stream has no matching subscription to " + service);
         }
         replies.ok(id, 0);
     }

@@ -219,9 +219,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     public void handOver(Runnable then) {
         onLoop(() -> {
             close(
-                    Status.ABORTED.withDescription("another stream has taken this client over"),
+                    Status.ABORTED.withDescription(
+                            "this client has connected again on another stream, which replaces this one"),
                     CloseReason.LOST,
-                    "another stream has taken its client over");
+                    "its client has connected again on another stream");
             if (pendingHandshake != null) {
                 successor = then;
             } else {
@@ -330,7 +331,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             close(
                     Status.UNAVAILABLE.withDescription("the server is stopping; connect again"),
                     CloseReason.GRACEFUL,
-                    "the server asked it to leave");
+                    "the server asked it to reconnect");
         } else if (isHalfClosed) {
             close(Status.OK, CloseReason.GRACEFUL, "the client closed its stream");
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace, or null for all
  * @param group the group, or empty for all
  * @param prefix the beginning of the names
- * @param after the last name of the page before, or null
+ * @param after the last name of the previous page, or null
  */
 record ServiceQuery(
         @Nullable String namespace,
@@ -49,7 +49,7 @@ record ServiceQuery(
         int first = token.indexOf(SEPARATOR);
         int second = token.indexOf(SEPARATOR, first + 1);
         if (first < 0 || second < 0) {
-            throw RegistryException.invalid("page_token", token, "the next_page_token of the page before");
+            throw RegistryException.invalid("page_token", token, "the next_page_token of the previous page");
         }
         return new ServiceName(
                 token.substring(0, first), token.substring(first + 1, second), token.substring(second + 1));

@@ -92,7 +92,7 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
             close(
                     Status.UNAVAILABLE.withDescription("the server is stopping; watch again"),
                     CloseReason.GRACEFUL,
-                    "the server asked it to leave");
+                    "the server asked it to reconnect");
         });
     }
 

@@ -161,7 +161,7 @@ class HttpConnectionTest {
                 "GET /%zz HTTP/1.1|Host: localhost|400|a % in the path is not followed by two hex digits",
                 "POST / HTTP/1.1|Host: localhost~Transfer-Encoding: gzip, chunked|501|Transfer-Encoding: gzip, chunked (expected: chunked)",
                 "POST / HTTP/1.1|Host: localhost~Content-Length: one|400|the request is malformed",
-                "POST / HTTP/1.1|Host: localhost~Content-Length: 99999999999|413|the body is too long",
+                "POST / HTTP/1.1|Host: localhost~Content-Length: 99999999999|413|the body is too large",
                 "nonsense|Host: localhost|400|the request is malformed",
             })
     void aRequestThatTheServerCannotReadGetsAnError(String line, String headers, int status, String message)

@@ -112,7 +112,10 @@ final class NacosTransferCalls {
         if (ids != null) {
             entries.addAll(withIds(exchange, reader.namedNamespace(parameters), ids, Role.READ));
             if (entries.stream().map(entry -> entry.key().in("")).distinct().count() < entries.size()) {
-                throw HttpError.illegal("ids", "two namespaces have the same name among them; export each by itself.");
+                throw HttpError.illegal(
+                        "ids",
+                        "two of these configurations have the same name in different namespaces; export"
+                                + " each namespace separately.");
             }
         } else {
             String namespace = reader.namespace(parameters);

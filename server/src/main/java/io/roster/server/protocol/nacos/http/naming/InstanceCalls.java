@@ -183,7 +183,7 @@ final class InstanceCalls {
             }
             throw NacosError.notFound(InstanceSearch.text(service, key)
                     + (found.registration().instance().isPersistent()
-                            ? " is persistent (expected: ephemeral=false)"
+                            ? " is persistent; deregister it with ephemeral=false"
                             : " was registered over gRPC; only its client can deregister it"));
         });
     }

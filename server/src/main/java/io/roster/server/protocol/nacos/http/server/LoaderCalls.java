@@ -160,7 +160,7 @@ final class LoaderCalls {
     private void balance(Exchange exchange) {
         Double tolerance = Doubles.tryParse(exchange.parameters().text("loaderFactor", Double.toString(TOLERANCE)));
         if (tolerance == null || !(tolerance >= 0)) {
-            throw HttpError.illegal("loaderFactor", "the value should be a number from 0 on.");
+            throw HttpError.illegal("loaderFactor", "the value should be a number of at least 0.");
         }
         Map<String, Integer> streams = streams(exchange);
         double excess = streamLimits.count() - Math.ceil(summary(streams).getAverage() * (1 + tolerance));
@@ -172,7 +172,7 @@ final class LoaderCalls {
             throw NacosError.of(
                     403,
                     ErrorCode.ACCESS_DENIED,
-                    "a web page cannot move clients with GET (expected: POST of version 3)");
+                    "a web page cannot redirect clients with GET; use POST in version 3 of the API");
         }
         Set<String> ids = clients.map(Client::id).collect(Collectors.toUnmodifiableSet());
         mover.move(ids, target(exchange.parameters().find("redirectAddress")));
