@@ -69,10 +69,14 @@ class DocumentationTest {
             "ini",
             "go",
             "python",
+            "javascript",
+            "rust",
             "groovy",
             "dockerfile",
             "nginx",
             "haproxy",
+            "corefile",
+            "unbound",
             "promql",
             "mermaid");
 
