@@ -4,8 +4,8 @@
 // The page that searches the audit logs of all servers.
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { access, Failure, Pages, Scope, Table, useFilter } from './parts.js';
-import { ANONYMOUS, detailText, diffHref, targetText, userName } from './stored-text.js';
+import { Failure, Pages, Scope, Table, useFilter } from './parts.js';
+import { detailText, diffHref, targetText, userName } from './stored-text.js';
 import { auditName, clock, fromServer, t } from './text.js';
 
 /**
@@ -22,8 +22,8 @@ const PAGE = 50;
  */
 const epochMs = (time) => Math.max(1, new Date(time).getTime()) || 0;
 
-/** The log stores other names for a request without a user. @param {string} typed */
-const storedName = (typed) => (typed === t('anonymous') ? ANONYMOUS[access.user ? 1 : 0] : typed);
+/** The server knows only the English word. @param {string} typed */
+const inEnglish = (typed) => (typed === t('anonymous') ? 'anonymous' : typed);
 
 /** @param {AuditEvent} event */
 const outcome = (event) => fromServer(auditName(event.outcome), event.codedOutcome);
@@ -46,7 +46,7 @@ export function Audit() {
   const { data, error, reload } = useCall('Operator/ListAuditEvents', {
     allServers: true,
     text: filter.get('search'),
-    caller: storedName(filter.get('caller')),
+    caller: inEnglish(filter.get('caller')),
     kind: filter.get('kind') || undefined,
     sinceMs: epochMs(filter.get('since')),
     untilMs: epochMs(filter.get('until')),
