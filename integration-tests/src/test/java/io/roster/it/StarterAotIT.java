@@ -81,7 +81,7 @@ class StarterAotIT {
             operator.configs().publish("app.yaml", "greeting: hello");
             try (ExternalProgram orders = run(classPath, server, "--server.port=0")) {
                 await().atMost(Timeouts.PROCESS)
-                        .until(() -> orders.hasPrinted(line -> line.contains("built it without roster.server")));
+                        .until(() -> orders.hasPrinted(line -> line.contains("when Spring AOT built it")));
             }
         }
     }

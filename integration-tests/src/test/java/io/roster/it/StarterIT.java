@@ -234,7 +234,8 @@ class StarterIT {
                 awaitAnswer(port, "/actuator/health", "spring.main.banner-mode");
                 server.put("app.yaml", "greeting: !unknown " + server.seal(secret));
                 await().atMost(Timeouts.EVENT)
-                        .until(() -> orders.output().toString().contains("app.yaml cannot be used"));
+                        .until(() ->
+                                orders.hasPrinted(line -> line.matches(".*rejected revision \\d+ of \\S*app.yaml.*")));
                 String health = Packages.get(port, "/actuator/health");
                 orders.stop();
                 assertThat(orders.awaitEnd(Timeouts.PROCESS)).isTrue();

@@ -60,7 +60,8 @@ public final class RosterExtension
     /** Changes a setting of the server, such as {@code users}, before it starts. */
     public synchronized RosterExtension with(String key, Object value) {
         if (server != null) {
-            throw new IllegalStateException(key + " is set too late: the server runs already");
+            throw new IllegalStateException("Cannot set " + key
+                    + ", because the server has already started. Call with() where you create the extension.");
         }
         settings.put(key, value.toString());
         return this;
@@ -79,7 +80,9 @@ public final class RosterExtension
                 runUntilExit();
                 shared = this;
             } else if (!shared.settings.equals(settings)) {
-                throw new IllegalStateException("the shared server runs already with other settings");
+                throw new IllegalStateException(
+                        "The shared server is already running with other settings. Use the same settings"
+                                + " in every call of shared(), for example in a common base class.");
             }
             return shared;
         }
@@ -167,6 +170,7 @@ public final class RosterExtension
             try {
                 return new Server(ServerJar.start(all), Integer.parseInt(port), data);
             } catch (UncheckedIOException failure) {
+                // Fixed text: the server reports a port in use with these words.
                 if (attempt == ATTEMPTS || !String.valueOf(failure.getMessage()).startsWith("cannot listen on")) {
                     throw failure;
                 }

@@ -49,7 +49,10 @@ final class ServerJar {
         } catch (IOException unwritable) {
             throw new UncheckedIOException(unwritable);
         } catch (ReflectiveOperationException damaged) {
-            throw new LinkageError("the jar of the server is damaged", damaged);
+            throw new LinkageError(
+                    "Cannot load the Roster server, because its jar inside roster-junit is damaged."
+                            + " Download roster-junit again.",
+                    damaged);
         }
     }
 }

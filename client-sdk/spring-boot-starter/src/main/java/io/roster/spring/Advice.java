@@ -19,10 +19,11 @@ final class Advice extends RuntimeException {
     private static final String CREDENTIALS = "roster.user and roster.password, roster.token or roster.token-file.";
 
     /** The client keeps trying after each of these, so they all end as a timeout. */
-    static final String UNREACHABLE = "Check that a server is running, and check roster.server and roster.timeout."
-            + " If the server uses TLS, set roster.tls-ca; for a client certificate, set roster.ssl.bundle."
-            + " If the last error is UNAUTHENTICATED, check "
-            + CREDENTIALS;
+    static final String UNREACHABLE =
+            "Check that Roster is running at the address in roster.server. If it is slow, raise roster.timeout."
+                    + " If the server uses TLS, set roster.tls-ca; for a client certificate, set roster.ssl.bundle."
+                    + " If the last error is UNAUTHENTICATED, check "
+                    + CREDENTIALS;
 
     /** By the last word of {@link RosterException#field}. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
@@ -67,8 +68,10 @@ final class Advice extends RuntimeException {
         if (!cache.enabled()) {
             return "To start while Roster is down, set roster.cache.enabled=true.";
         }
-        return "The local cache in " + cache.path() + " has no copy of this configuration."
-                + (cache.secrets() ? "" : " One with sealed values is saved only with roster.cache.secrets=true.")
+        return "The local cache in " + cache.path() + " does not have this configuration."
+                + (cache.secrets()
+                        ? ""
+                        : " A configuration with sealed values is cached only if roster.cache.secrets=true.")
                 + " In a container, point roster.cache.directory at a volume.";
     }
 
@@ -101,7 +104,9 @@ final class Advice extends RuntimeException {
                 "Check roster.namespace and roster.group, or ask an operator for a grant with the role named above.";
             case INVALID_ARGUMENT -> "Check " + property(failure) + ".";
             case RESOURCE_EXHAUSTED -> "Ask an operator to raise the limit named above.";
-            case UNIMPLEMENTED -> "Check that roster.server names a Roster server, and upgrade an older one.";
+            case UNIMPLEMENTED ->
+                "The server does not support this call. Check that roster.server is the address of a"
+                        + " Roster server, and upgrade the server if it is older than the starter.";
             default -> "";
         };
     }

@@ -35,8 +35,10 @@ final class Aot implements ApplicationListener<ApplicationPreparedEvent> {
                     "Build it with roster.enabled=false, or run it with roster.instance.register=false.");
         }
         if (!hasBeans && properties.enabled() && !properties.server().isEmpty()) {
-            log.warn("The application neither registers with Roster nor finds services, because Spring AOT has built it"
-                    + " without roster.server. Build it with any address; the one at runtime wins.");
+            log.warn("The application neither registers with Roster nor finds services, because"
+                    + " roster.server was not set"
+                    + " when Spring AOT built it. Build it again with any address in roster.server."
+                    + " The address that you set at runtime overrides it.");
         }
     }
 

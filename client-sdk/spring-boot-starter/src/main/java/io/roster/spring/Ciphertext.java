@@ -44,7 +44,8 @@ record Ciphertext(ConfigurableEnvironment environment, Policy policy) {
     }
 
     static String describe(List<String> keys) {
-        return "ciphertext in " + String.join(", ", keys) + ", because the secrets grant is missing";
+        return "ciphertext in " + String.join(", ", keys)
+                + ", because the application lacks the secrets grant to decrypt sealed values";
     }
 
     /**

@@ -30,8 +30,9 @@ record ClientFactory(RosterProperties properties, String application, RosterConn
     private RosterClientBuilder builder(Path cacheDirectory, Supplier<@Nullable SslBundle> renewed) {
         if (details.getServers().isEmpty()) {
             throw new SetupException(
-                    "roster.server is not set (expected: an address, such as 127.0.0.1:8848)",
-                    "Set roster.server, or write the imports as optional:roster:NAME. To run without Roster, set"
+                    "the application cannot connect, because roster.server is not set",
+                    "Set roster.server to the address of a server, such as 127.0.0.1:8848, or make the"
+                            + " imports optional with optional:roster:NAME. To run without Roster, set"
                             + " roster.enabled=false.");
         }
         RosterClientBuilder client = RosterClient.builder()

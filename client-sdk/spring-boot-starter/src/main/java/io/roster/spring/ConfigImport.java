@@ -162,7 +162,7 @@ final class ConfigImport
                         ? Advice.add(call, Advice.forImport(call, location.name, location.properties.cache()))
                         : failure;
             }
-            log.warn("continuing without the optional " + location + ": " + failure.getMessage());
+            log.warn("continuing without the optional " + location + ", which cannot be read: " + failure.getMessage());
             return new ConfigData(List.of());
         }
         imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
@@ -171,8 +171,9 @@ final class ConfigImport
                     location,
                     new SetupException(
                             location + " does not exist",
-                            "Publish it with `roster config put`, check roster.namespace and roster.group, or write the"
-                                    + " import as optional:roster:NAME."));
+                            "Check roster.namespace and roster.group, and publish the configuration with"
+                                    + " `roster config put`."
+                                    + " To start without it, make the import optional with optional:roster:NAME."));
         }
         try {
             return new ConfigData(config.map(found -> ConfigFormats.parse(location.toString(), found))

@@ -143,7 +143,7 @@ final class ConfigImports implements AutoCloseable {
 
     static String withoutMessage(Throwable failure) {
         return NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName()
-                + " (its message may quote a secret)";
+                + " (the message is hidden, because it may contain a secret)";
     }
 
     @Override

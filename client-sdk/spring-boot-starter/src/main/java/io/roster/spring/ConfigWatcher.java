@@ -93,7 +93,7 @@ final class ConfigWatcher implements AutoCloseable {
         }
         ImportedConfig.Delivery next = imported.target(delivered);
         if (delivered.config().isEmpty() && next.config().isPresent()) {
-            log.warn("{} was removed; the application keeps its values", imported);
+            log.warn("{} was deleted in Roster; the application keeps its last stable values", imported);
         }
         if (next.content().equals(Optional.ofNullable(imported.inUse()).flatMap(ImportedConfig.Delivery::content))) {
             imported.use(next);
@@ -125,7 +125,10 @@ final class ConfigWatcher implements AutoCloseable {
             imports.all().stream().filter(each -> !formerImports.contains(each)).forEach(imports::remove);
             imported.reject(next, reason);
             log.error(
-                    "{} cannot be used with revision {}; the application keeps its values", imported, revision, logged);
+                    "rejected revision {} of {}; the application keeps its previous values",
+                    revision,
+                    imported,
+                    logged);
             return false;
         }
         if (refresh == null || imported.reads() > reads) {
@@ -134,16 +137,20 @@ final class ConfigWatcher implements AutoCloseable {
             imported.accept();
             String keys = String.join(", ", imported.restartProperties());
             if (!keys.isEmpty()) {
-                String change = next.config().isPresent() ? "has revision " + revision : "was removed";
+                String change = next.config().isPresent() ? "changed to revision " + revision : "was removed";
                 log.warn("{} {}, but the application needs a restart for {}", imported, change, keys);
             } else if (next.config().isPresent()) {
-                log.info("{} is in use with revision {}", imported, revision);
+                log.info("applied revision {} of {}", revision, imported);
             } else {
-                log.info("{} was removed, and its values with it", imported);
+                log.info("{} was removed, so its properties are no longer set", imported);
             }
         } else {
             imports.remove(imported);
-            log.warn("changes of {} are ignored: a refresh does not find it in spring.config.import", imported);
+            log.warn(
+                    "changes to {} are ignored, because the refresh did not find it in"
+                            + " spring.config.import. If you still need it, declare the import in a file such as"
+                            + " application.yml.",
+                    imported);
         }
         return true;
     }

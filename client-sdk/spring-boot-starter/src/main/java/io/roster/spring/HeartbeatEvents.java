@@ -66,7 +66,9 @@ final class HeartbeatEvents implements SmartLifecycle {
             try {
                 publisher.publishEvent(new HeartbeatEvent(this, changes));
             } catch (RuntimeException failure) {
-                log.warn("a listener for changed services has failed", failure);
+                log.warn(
+                        "an event listener failed to handle the HeartbeatEvent for a changed list of services",
+                        failure);
             }
         }
     }

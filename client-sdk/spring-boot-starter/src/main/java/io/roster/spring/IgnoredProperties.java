@@ -56,7 +56,7 @@ final class IgnoredProperties implements ApplicationListener<ApplicationPrepared
                 }
             }
         }
-        ignored.forEach(name -> log.warn("Roster ignores the property {}{}", name, suggestion(name)));
+        ignored.forEach(name -> log.warn("Roster ignores the unknown property {}{}", name, suggestion(name)));
     }
 
     private static Stream<ConfigurationPropertyName> names(ConfigurationPropertyName name, Class<?> type) {

@@ -133,14 +133,20 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         boolean isEnabled =
                 Binder.get(environment).bind("roster.enabled", Boolean.class).orElse(true);
         String advice = "Set roster.enabled in the file that has spring.config.import, on the command line or as"
-                + " ROSTER_ENABLED. Or move the import to the file of the profile.";
+                + " ROSTER_ENABLED. Or put the import into the profile-specific file that sets roster.enabled.";
         if (isEnabled && !imports.skipped().isEmpty()) {
             throw new SetupException(
-                    String.join(", ", imports.skipped()) + " was skipped, because roster.enabled=true was set too late",
+                    String.join(", ", imports.skipped())
+                            + " was skipped, because roster.enabled=true was set only after Spring had"
+                            + " processed the imports",
                     advice);
         } else if (!isEnabled && !imports.all().isEmpty()) {
             LoggerFactory.getLogger(ImportLifecycle.class)
-                    .warn("{} was imported, because roster.enabled=false was set too late. {}", imports.all(), advice);
+                    .warn(
+                            "{} was imported, because roster.enabled=false was set only after Spring had"
+                                    + " processed the imports. {}",
+                            imports.all(),
+                            advice);
         }
     }
 

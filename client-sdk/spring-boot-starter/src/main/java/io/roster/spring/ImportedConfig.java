@@ -111,7 +111,9 @@ final class ImportedConfig {
         }
         if (former != null) {
             log.warn(
-                    "{} was imported from {}, because roster.server={} was set too late",
+                    "{} was first read from {}, because roster.server={} was set only after Spring had"
+                            + " processed the imports. Set roster.server in the file that has spring.config.import,"
+                            + " on the command line or as ROSTER_SERVER.",
                     this,
                     former.servers,
                     servers);
@@ -259,7 +261,7 @@ final class ImportedConfig {
             return Optional.of(rejection);
         }
         if (subscription == null || inUse == null) {
-            return Optional.of("not read yet");
+            return Optional.of("not read from Roster yet");
         }
         return subscription
                 .configs
@@ -317,7 +319,7 @@ final class ImportedConfig {
                 return true;
             } catch (RosterException failure) {
                 if (!first.completeExceptionally(failure) && !thread.isInterrupted()) {
-                    log.warn("changes of {} are not received yet: {}", name, failure.getMessage());
+                    log.warn("cannot listen for changes to {} yet: {}", name, failure.getMessage());
                 }
                 return false;
             }
@@ -341,7 +343,10 @@ final class ImportedConfig {
             try {
                 configs.unsubscribe(name, this);
             } catch (RosterException interrupted) {
-                log.debug("the subscription to {} ends with its client", name, interrupted);
+                log.debug(
+                        "cannot stop listening to {} now; the listener is removed when its client closes",
+                        name,
+                        interrupted);
             }
         }
     }

@@ -48,7 +48,9 @@ record NetworkChoice(
             return Instance.ownAddress();
         }
         return choose(OwnAddress.candidates()).orElseGet(() -> {
-            log.warn("no address matches spring.cloud.inetutils; using the first network interface");
+            log.warn("no local address matches the spring.cloud.inetutils properties, so the address of"
+                    + " the first network interface is registered. To choose another, set"
+                    + " roster.instance.ip.");
             return Instance.ownAddress();
         });
     }

@@ -52,8 +52,10 @@ final class OwnDescription {
 
     ServiceName service() {
         if (name().isEmpty()) {
-            throw new SetupException("the application has no name"
-                    + " (expected: spring.application.name, or roster.instance.register=false)");
+            throw new SetupException(
+                    "the application has no name, so it cannot register",
+                    "Set spring.application.name. If the application should not register, set"
+                            + " roster.instance.register=false.");
         }
         return ServiceName.of(group, name());
     }

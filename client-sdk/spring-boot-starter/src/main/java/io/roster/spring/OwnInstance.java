@@ -107,7 +107,9 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
                         .thenRun(late::start);
             }
             if (isWanted && !isReady && description.port() != null) {
-                log.info("{} is registered once it is ready (roster.instance.follow-readiness)", description.service());
+                log.info(
+                        "{} will be registered when the application is ready (roster.instance.follow-readiness)",
+                        description.service());
             }
         }
         begin();
@@ -126,7 +128,10 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         }
         if (!begin()) {
             var unused = reconcile().exceptionally(failure -> {
-                log.warn("the registry has not confirmed {}: {}", event.getState(), failure.getMessage());
+                log.warn(
+                        "Roster has not confirmed that the readiness state changed to {}: {}",
+                        event.getState(),
+                        failure.getMessage());
                 return null;
             });
         }
@@ -141,7 +146,8 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         synchronized (this) {
             if (wanted && isRunning && description.port() == null) {
                 throw new SetupException(
-                        "the application has no port (expected: a web server, or roster.instance.port)");
+                        "the application has no port, so it cannot register",
+                        "Start a web server in the application, or set roster.instance.port.");
             }
             isWanted = wanted;
         }
@@ -175,7 +181,11 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
                 Thread.sleep(properties.stopDelay().toMillis());
             }
         } catch (ExecutionException | TimeoutException failure) {
-            log.warn("{} may stay listed for its grace period: {}", description.name(), failure.toString());
+            log.warn(
+                    "Roster has not confirmed the deregistration of {}, so consumers may call this"
+                            + " instance until its grace period ends: {}",
+                    description.name(),
+                    failure.toString());
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
@@ -196,7 +206,9 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             isReady = true;
             if (isDue()) {
                 log.warn(
-                        "{} has no readiness state after roster.instance.readiness-timeout; registering it anyway",
+                        "registering {} although it has not reported readiness within"
+                                + " roster.instance.readiness-timeout. If the application needs longer to start,"
+                                + " raise that timeout.",
                         description.name());
             }
         }

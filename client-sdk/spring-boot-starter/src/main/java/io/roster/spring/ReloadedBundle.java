@@ -72,8 +72,9 @@ final class ReloadedBundle {
         } catch (NoSuchSslBundleException missing) {
             throw new SetupException(
                     "roster.ssl.bundle: " + name + " (expected: the name of an SSL bundle)",
-                    "Define the bundle below spring.ssl.bundle.pem or spring.ssl.bundle.jks. Required imports cannot use"
-                            + " one that code registers.");
+                    "Define the bundle below spring.ssl.bundle.pem or spring.ssl.bundle.jks. A bundle"
+                            + " that is registered in code"
+                            + " does not exist yet when required imports are read.");
         } catch (RuntimeException unusable) {
             throw new SetupException(
                     "the SSL bundle " + name + " cannot be used: " + reason(unusable),
@@ -87,7 +88,8 @@ final class ReloadedBundle {
             log.info("new connections to Roster use the updated SSL bundle {}", name);
         } catch (RuntimeException unusable) {
             log.warn(
-                    "the updated SSL bundle {} cannot be used, so Roster keeps the former one: {}",
+                    "the updated SSL bundle {} cannot be used, so connections to Roster keep using the"
+                            + " previous certificates: {}",
                     name,
                     reason(unusable));
         }

@@ -44,7 +44,9 @@ final class Responses {
             warnOfOutage(Objects.requireNonNullElse(client.serverStatus().lastError(), "no connection"));
             var unused = request.exceptionally(failure -> {
                 if (!isTimeout(failure)) {
-                    log.warn("the registry has not been updated: {}", failure.getMessage());
+                    log.warn(
+                            "the registration of this instance could not be updated in Roster: {}",
+                            failure.getMessage());
                 }
                 return null;
             });
@@ -61,7 +63,11 @@ final class Responses {
     }
 
     private static void warnOfOutage(String cause) {
-        log.warn("the registry is updated as soon as a server answers: {}. {}", cause, Advice.UNREACHABLE);
+        log.warn(
+                "no Roster server responds ({}). The registration of this instance will be updated as"
+                        + " soon as one does. {}",
+                cause,
+                Advice.UNREACHABLE);
     }
 
     static boolean isPendingOrAccepted(CompletableFuture<Void> request) {

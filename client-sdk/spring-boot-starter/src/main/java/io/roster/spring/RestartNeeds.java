@@ -66,7 +66,8 @@ final class RestartNeeds {
                 correctForRefresh(refresher, needs, keys);
             } catch (RuntimeException | LinkageError failure) {
                 log.warn(
-                        "cannot tell which changes need a restart, so any of them may need one: {}",
+                        "cannot determine which changed properties need a restart, so all of them are"
+                                + " reported as needing one: {}",
                         ConfigImports.withoutMessage(failure));
             }
         }

@@ -28,7 +28,8 @@ record RosterMetrics(ClientState state) implements MeterBinder {
                 .description("1 while all connections to Roster are open, else 0")
                 .register(registry);
         TimeGauge.builder("roster.client.cache.age", () -> state.cacheAge().toMillis(), TimeUnit.MILLISECONDS)
-                .description("Age of the oldest import or instance list in use that is from the local cache")
+                .description(
+                        "Age of the oldest imported configuration or instance list that is served from the local cache")
                 .register(registry);
         Gauge.builder(
                         "roster.client.lists.stale",
@@ -36,12 +37,12 @@ record RosterMetrics(ClientState state) implements MeterBinder {
                 .description("Subscribed instance lists that may be out of date")
                 .register(registry);
         FunctionCounter.builder("roster.client.config.rejections", state, ClientState::rejections)
-                .description("Versions of imports that the application has reported as rejected")
+                .description("Versions of imported configurations that the application has rejected")
                 .register(registry);
         PROBLEMS.forEach((problem, applies) -> Gauge.builder(
                         "roster.client.config.problems",
                         () -> state.imports().stream().filter(applies).count())
-                .description("Imports that have this problem now")
+                .description("Imported configurations that currently have the problem in the tag")
                 .tag("problem", problem)
                 .register(registry));
     }

@@ -126,7 +126,7 @@ final class ServiceLists {
 
         private void onFailure(Throwable failure) {
             if (!hasFailed) {
-                log.warn("cannot look up {}: {}", service, failure.getMessage());
+                log.warn("cannot get the instances of {} from Roster: {}", service, failure.getMessage());
             }
             hasFailed = true;
             if (Responses.isTimeout(failure)) {

@@ -105,7 +105,7 @@ final class ServiceNames {
 
     private synchronized void onFailure(Throwable failure) {
         if (!hasFailed) {
-            log.warn("cannot list the services: {}", failure.getMessage());
+            log.warn("cannot get the list of services from Roster: {}", failure.getMessage());
         }
         hasFailed = true;
         rejection = !Responses.isTimeout(failure) && failure.getCause() instanceof RosterException cause ? cause : null;

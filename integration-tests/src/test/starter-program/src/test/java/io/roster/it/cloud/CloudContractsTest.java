@@ -110,7 +110,7 @@ class CloudContractsTest {
                 .run()
                 .close();
 
-        assertThat(output).contains("looping has no readiness state after roster.instance.readiness-timeout");
+        assertThat(output).contains("registering looping although it has not reported readiness");
     }
 
     @Test
@@ -209,7 +209,7 @@ class CloudContractsTest {
             assertThat(context.getBeanDefinitionNames())
                     .noneMatch(name -> name.contains("roster") && !name.contains("io.roster.it."));
             assertThat(operator.getAllInstances("off")).isEmpty();
-            assertThat(output).doesNotContain("ignores the property roster.enabled");
+            assertThat(output).doesNotContain("unknown property roster.enabled");
         }
     }
 
@@ -303,7 +303,7 @@ class CloudContractsTest {
         "roster.token-file=missing, INVALID_ARGUMENT, Check roster.token-file.",
         "roster.timeout=0, INVALID_ARGUMENT, Check roster.timeout.",
         "roster.instance.network-interface=none7, roster.instance.network-interface: none7, Correct",
-        "spring.application.name=, the application has no name, Correct"
+        "spring.application.name=, the application has no name, Set spring.application.name"
     })
     void aFailedStartIsExplained(String property, String reason, String action, CapturedOutput output) {
         assertThatThrownBy(application("wrong", property)::run).hasStackTraceContaining(reason);
@@ -336,7 +336,7 @@ class CloudContractsTest {
                 .close();
 
         assertThat(output.getAll().lines().filter(line -> line.contains("Roster ignores")))
-                .map(line -> line.replaceFirst(".* the property ", ""))
+                .map(line -> line.replaceFirst(".* the unknown property ", ""))
                 .contains(
                         "roster.server-addr (did you mean roster.server?)",
                         "roster.pasword",

@@ -75,7 +75,7 @@ class MutualTlsTest {
             assertThat(limit(context)).isEqualTo(1);
 
             Files.writeString(mounted.resolve("tls.key"), "half written");
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("keeps the former one"));
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("the previous certificates"));
 
             install("second", mounted);
             first.afterAll(owner);

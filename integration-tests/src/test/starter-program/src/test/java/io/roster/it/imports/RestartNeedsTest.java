@@ -178,8 +178,8 @@ class RestartNeedsTest {
 
             publish(name, "shop: {max-size: 2, limit: 3}", "shop.max-size");
             assertThat(output)
-                    .contains("has revision " + revision + ", but the application needs a restart for shop.max-size")
-                    .doesNotContain("record.yaml is in use");
+                    .contains("to revision " + revision + ", but the application needs a restart for shop.max-size")
+                    .doesNotContainPattern("applied revision \\d+ of \\S*record.yaml");
             publishRejected(name, "shop: {max-size: x, limit: 3}");
             publish(name, "shop: {max-size: 2, limit: 3}", "shop.max-size");
             publish(name, "shop: {maxSize: 1, limit: 4}");

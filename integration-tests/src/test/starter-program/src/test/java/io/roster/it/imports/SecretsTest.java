@@ -200,7 +200,7 @@ class SecretsTest {
     @Test
     void aProfileThatTurnsTheStarterOnTooLateFailsTheStart(@TempDir Path files) throws Exception {
         assertThatThrownBy(() -> startWithProfile(files, false))
-                .hasMessageContaining("db.yaml was skipped, because roster.enabled=true was set too late");
+                .hasMessageContaining("db.yaml was skipped, because roster.enabled=true was set only after");
     }
 
     @Test
@@ -208,7 +208,7 @@ class SecretsTest {
             throws Exception {
         startWithProfile(files, true).close();
 
-        assertThat(output).contains("was imported, because roster.enabled=false was set too late");
+        assertThat(output).contains("was imported, because roster.enabled=false was set only after");
     }
 
     /** The file of the profile turns the starter the other way. */
@@ -238,7 +238,7 @@ class SecretsTest {
                 reader   | db.yaml      | {"role": "write", "namespace": "public", "service": "shop"}
                 reader   | db.yaml      | roster.instance.register=false
                 stranger | db.yaml      | {"role": "read", "namespace": "public", "config": "DEFAULT_GROUP/db.yaml"}
-                reader   | missing.yaml | check roster.namespace and roster.group
+                reader   | missing.yaml | Check roster.namespace and roster.group
                 reader   | broken.yaml  | roster config rollback
                 """)
     void aFailedStartNamesWhatHelps(String user, String name, String action, CapturedOutput output) {
@@ -248,7 +248,7 @@ class SecretsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, only with roster.cache.secrets=true", "false, set roster.cache.enabled=true"})
+    @CsvSource({"true, only if roster.cache.secrets=true", "false, set roster.cache.enabled=true"})
     void aStartWithoutAServerNamesTheSettingOfTheCache(boolean caches, String action, CapturedOutput output) {
         assertThatThrownBy(() -> application()
                 .run(
