@@ -678,6 +678,7 @@ SPDX-License-Identifier: Apache-2.0
         <module>client-sdk/spring-boot-starter</module>
         <module>client-sdk/junit</module>
         <module>server/release</module>
+        <module>server/docs/tutorial</module>
         <module>integration-tests/src/test/starter-program/3</module>
         <module>integration-tests/src/test/starter-program/4</module>
         <module>integration-tests/src/test/sdk-program/oldest-grpc</module>

@@ -306,6 +306,32 @@ SPDX-License-Identifier: Apache-2.0
           </exclusions>
         </dependency>
         <dependency>
+          <groupId>com.example</groupId>
+          <artifactId>orders</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.example</groupId>
+          <artifactId>shop</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <groupId>io.roster</groupId>
           <artifactId>starter-program-3</artifactId>
           <version>1</version>

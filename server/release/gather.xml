@@ -35,7 +35,7 @@ Puts the files of all packages together: target/root is what the archive, the De
 
   <target name="manual">
     <copy todir="target/root">
-      <fileset dir=".." includes="docs/**, ARCHITECTURE.md, CHANGELOG.md"/>
+      <fileset dir=".." includes="docs/**, ARCHITECTURE.md, CHANGELOG.md" excludes="docs/**/target/**"/>
       <fileset dir="archive" includes="README.md"/>
     </copy>
     <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>
