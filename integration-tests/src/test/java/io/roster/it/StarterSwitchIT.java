@@ -184,9 +184,9 @@ class StarterSwitchIT {
             awaitResponse(starter, stockPort, "/greeting", "hi from stock");
             // In Spring Cloud 5, a refresh erases the locator's predicates. Only Roster's starter prevents that.
             if (starter == Starter.ROSTER) {
-                awaitLog(front, "shop.yaml is in use");
+                awaitLog(front, "applied revision \\d+ of \\S*shop.yaml");
                 publish(operator, "greeting: hi\nspring.cloud.gateway.server.webflux.default-filters: [Unknown]");
-                awaitLog(front, "shop.yaml cannot be used");
+                awaitLog(front, "rejected revision \\d+ of \\S*shop.yaml");
 
                 // A new route shows that all were built after the refreshes.
                 operator.registerInstance(late, Instance.of("127.0.0.1", stockPort));
@@ -220,8 +220,10 @@ class StarterSwitchIT {
         }
     }
 
-    private static void awaitLog(ExternalProgram application, String text) {
-        await(text).atMost(Timeouts.EVENT).until(() -> application.hasPrinted(line -> line.contains(text)));
+    private static void awaitLog(ExternalProgram application, String pattern) {
+        await(pattern)
+                .atMost(Timeouts.EVENT)
+                .until(() -> application.hasPrinted(line -> line.matches(".*" + pattern + ".*")));
     }
 
     private static void awaitResponse(Starter starter, int port, String path, String expected) {

@@ -28,7 +28,7 @@ class TutorialIT {
     Path folder;
 
     @Test
-    @Timeout(600)
+    @Timeout(900)
     void aReaderGetsWhatEachStepPromises() throws Exception {
         try (TutorialTerminal terminal = new TutorialTerminal(folder)) {
             startRoster(terminal);

@@ -53,8 +53,9 @@ final class TutorialTerminal implements AutoCloseable {
         this.bash = ExternalProgram.start(Packages.shell(folder, "exec bash"));
         type("""
                 export PATH='%1$s' XDG_CONFIG_HOME="$PWD" ROSTER_SERVER=127.0.0.1:8848 JAVA_OPTS=%2$s
-                java() { exec java %2$s -Xmx256m -XX:+UseSerialGC -Duser.home="$PWD" "$@" --roster.timeout=1m; }
-                """.formatted(path, "-XX:TieredStopAtLevel=1")).succeeded();
+                java() { exec java %2$s %3$s -Xmx256m -XX:+UseSerialGC -Duser.home="$PWD" "$@" --roster.timeout=1m; }
+                """.formatted(path, "-XX:TieredStopAtLevel=1", String.join(" ", ExternalProgram.UNVERIFIED)))
+                .succeeded();
     }
 
     /** Removes the next block without running it, and returns its text. */
