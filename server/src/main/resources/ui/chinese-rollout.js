@@ -13,7 +13,6 @@ export default {
   ROLLED_BACK: '已在 {0} % 阶段回滚：客户端出现故障',
   TOO_MANY_FAILED: '{2} 的 {1} 个选中客户端中有 {0} 个失败：{3}',
   ONE_APPLICATION: '未命名应用',
-  STAYED_HEALTHY: '已完成：{1} 个客户端中有 {0} 个保持健康达 {2}（{3} 个已应用，{4} 个已送达）',
   LEFT_EARLY: '{0} 个启动较晚或在阶段结束前停止',
   ALL_STEPS_PASSED: '已完成：所有阶段均已通过',
   TOLERATED: '已容忍的失败：{0}',

@@ -80,8 +80,8 @@ public final class ConfigCheck {
             throw RegistryException.invalidText(
                     field,
                     checkedAs.isEmpty()
-                            ? ConfigText.NOT_PUBLISHED.of(name, problem, ConfigText.FIX_OR_FORCE)
-                            : ConfigText.INVALID_SYNTAX.of(name, format, problem, ConfigText.FIX_OR_FORCE));
+                            ? ConfigText.NOT_PUBLISHED.of(name, problem, ConfigText.FIX_OR_FORCE.of())
+                            : ConfigText.INVALID_SYNTAX.of(name, format, problem, ConfigText.FIX_OR_FORCE.of()));
         }
     }
 

@@ -16,8 +16,6 @@ public enum RolloutText implements Template {
     ROLLED_BACK("rolled back at {0} %: clients failed"),
     TOO_MANY_FAILED("{0} of {1} chosen clients of {2} failed: {3}"),
     ONE_APPLICATION("an unnamed application"),
-    // Only in stored outcomes.
-    STAYED_HEALTHY("finished: {0} of {1} clients stayed healthy for {2} ({3} applied, {4} delivered)"),
     LEFT_EARLY("{0} started late or stopped before the step ended"),
     ALL_STEPS_PASSED("finished: all steps passed"),
     TOLERATED("tolerated failures: {0}"),

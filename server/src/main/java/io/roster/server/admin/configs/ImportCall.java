@@ -67,7 +67,8 @@ public record ImportCall(
                 (group, dataId) -> exists(new ConfigKey(namespace, group, dataId), readable));
         if (!content.conflict().isEmpty() && request.getStrict() && !request.getForce()) {
             throw RegistryException.invalidText(
-                    "archive", ConfigText.NOT_PUBLISHED.of("archive", content.conflict(), ConfigText.FIX_OR_FORCE));
+                    "archive",
+                    ConfigText.NOT_PUBLISHED.of("archive", content.conflict(), ConfigText.FIX_OR_FORCE.of()));
         }
         if (content.items().isEmpty()) {
             throw content.rejection(ConfigText.CORRECT_THEM.of());

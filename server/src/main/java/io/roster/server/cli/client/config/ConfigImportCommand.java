@@ -58,6 +58,7 @@ public final class ConfigImportCommand extends ServerCommand {
     @Option(
             names = "--existing",
             paramLabel = "RULE",
+            // Fixed text: scripts pass this value of the option.
             description = "How to handle existing configurations with different content: refuse (default), skip or "
                     + "replace.")
     private String existing = "refuse";
@@ -73,6 +74,7 @@ public final class ConfigImportCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         if (!List.of("refuse", "skip", "replace").contains(existing)) {
+            // Fixed text: scripts pass this value of the option.
             throw new CommandException("--existing: " + existing + " (expected: refuse, skip or replace)");
         }
         // The variable must not merge the groups of an export.
