@@ -224,7 +224,7 @@ class ClusterIT {
             cluster.server(0)
                     .awaitLine(line -> line.contains("WARN")
                             && line.contains("member 127.0.0.1:" + cluster.clusterPort(1)
-                                    + " has other values of max-metadata-length"));
+                                    + " has different values for these settings: max-metadata-length"));
         }
     }
 }

@@ -117,7 +117,7 @@ class ClusterPortIT {
             Status ofStranger = follow(cluster.clusterPort(0), member, member);
             assertThat(ofStranger.getCode()).as("%s", ofStranger).isEqualTo(Status.Code.FAILED_PRECONDITION);
             assertThat(ofStranger.getDescription()).contains(STRANGER + " is not another member of the cluster");
-            cluster.server(0).awaitLine(line -> line.contains("was refused on the cluster port: " + STRANGER));
+            cluster.server(0).awaitLine(line -> line.contains("was rejected on the cluster port: " + STRANGER));
             assertShared(one, other);
         }
     }

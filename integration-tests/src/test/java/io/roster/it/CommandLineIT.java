@@ -75,7 +75,7 @@ class CommandLineIT {
     void theDataOfAnotherProductIsRefusedAndStaysAsItIs() throws Exception {
         Path nacos = Files.createDirectory(folder.resolve("derby-data"));
         try (RosterProcess program = RosterProcess.run(Map.of(), "--port=0", "--data-dir=" + folder)) {
-            cannotStart(program, "has the data of Nacos", "expected: an empty directory");
+            cannotStart(program, "has the data of Nacos", "Choose an empty directory");
         }
         assertThat(folder.toFile().listFiles()).containsExactly(nacos.toFile());
     }

@@ -106,7 +106,7 @@ class CommandsIT {
                             .get("instances")
                             .asInt())
                     .isEqualTo(1);
-            assertThat(ok(server, "members")).contains("belongs to no cluster");
+            assertThat(ok(server, "members")).contains("not a member of a cluster");
             assertThat(ok(server, "held")).startsWith("NAMESPACE");
         }
     }

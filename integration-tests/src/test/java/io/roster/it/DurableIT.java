@@ -218,7 +218,7 @@ class DurableIT {
                     expected.add(next);
                 }
             }
-            assertThat(refusal).hasMessageContaining("refused a write");
+            assertThat(refusal).hasMessageContaining("a write to the disk failed");
             // The refused change may have taken effect, so it is made again.
             int refused = port;
             openLogWith(() -> register(registry, refused, false));

@@ -136,15 +136,17 @@ class MoveIT {
                 .containsPattern("public +1 +" + count + " +0")
                 .contains("Nacos-Java-Client:v3.2.1", "Next: roster migrate start");
         ok("move start --history");
-        awaitStatus("1 service and 0 configurations equal, 0 differ for .*; " + count + " clients there, 0 here");
+        awaitStatus("1 service and 0 configurations equal, 0 differ for .*; " + count
+                + " clients in the source, 0 in Roster");
         List<List<Set<String>>> lists = List.of(watch(there), watch(here));
-        assertThat(run("move finish", Map.of()).output()).contains("they would no longer find each other");
+        assertThat(run("move finish", Map.of()).output()).contains("would no longer find each other");
 
         assertThat(ok("move clients --service orders"))
-                .contains("Asked " + count + " of " + count + " clients to come here.");
+                .contains("Asked " + count + " of " + count + " clients to switch to Roster.");
         awaitStatus("public +1 +0 +0 +0 +" + count);
 
-        assertThat(ok("move back")).contains("Asked " + count + " of " + count + " clients to go back");
+        assertThat(ok("move back"))
+                .contains("Asked " + count + " of " + count + " clients to switch back to the source");
         awaitStatus("public +1 +0 +0 +" + count + " +0");
         assertThat(ok("move clients --all --json")).contains("\"asked\":" + count);
         awaitStatus("public +1 +0 +0 +0 +" + count);
@@ -166,7 +168,7 @@ class MoveIT {
 
         Result result = run("move clients --all", Map.of());
         assertThat(result.code()).isOne();
-        assertThat(result.output()).contains("1 stayed (do their lists of servers have the address?)");
+        assertThat(result.output()).contains("1 did not switch (check that their server lists");
         assertThat(lists).containsOnly(living);
     }
 
@@ -185,7 +187,7 @@ class MoveIT {
                         .toString());
         Map<String, String> admin = Map.of("ROSTER_USER", "admin", "ROSTER_PASSWORD", Secured.PASSWORD);
         assertThat(run("move check nacos://" + there, admin).output())
-                .contains("Roster needs a login, which the clients of the source may lack");
+                .contains("Roster requires a login, but the clients of the source may have no credentials");
         run("move start", admin);
         await().atMost(Timeouts.PROCESS)
                 .pollInSameThread()
@@ -194,11 +196,11 @@ class MoveIT {
 
         Result result = run("move clients --all", admin);
         assertThat(result.code()).isOne();
-        assertThat(result.output()).contains("Asked 1 of 2 clients to come here; stopped: Roster has refused");
+        assertThat(result.output()).contains("Asked 1 of 2 clients to switch to Roster; stopped: Roster has rejected");
         await().atMost(Timeouts.PROCESS)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThat(run("move status", admin).output())
-                        .contains("clients there, 0 here")
+                        .contains("clients in the source, 0 in Roster")
                         .containsPattern("public +1 +0 +0 +2 +0"));
         assertThat(lists).containsOnly(living);
     }

@@ -142,7 +142,7 @@ class RunbookIT {
                     .pollInterval(Duration.ofSeconds(1))
                     .ignoreExceptions()
                     .untilAsserted(() -> {
-                        assertThat(get(cluster, 0, READY)).startsWith("503").contains("waiting for a copy");
+                        assertThat(get(cluster, 0, READY)).startsWith("503").contains("waiting to replicate");
                         assertThat(get(cluster, 0, ORDERS)).startsWith("503");
                     });
         } finally {

@@ -168,7 +168,7 @@ class SecuredIT {
     @Test
     void theInsecureOptionAllowsANonLoopbackAddress() {
         try (RosterProcess open = RosterProcess.start("--bind", "0.0.0.0", "--insecure")) {
-            open.awaitLine(line -> line.contains("client that can reach 0.0.0.0 may do everything"));
+            open.awaitLine(line -> line.contains("can reach 0.0.0.0 can read and change everything"));
         }
     }
 

@@ -261,10 +261,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
         membership.beginClock().join();
         if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
-            log.warn("the durable data may be old: this server is still behind the Raft leader");
+            log.warn("the durable data may be stale: this server is still behind the Raft leader");
         }
         if (config.cluster().isAcknowledgedByAll() && !sharedLog.awaitAcknowledgedChanges()) {
-            log.warn("this server may return older configurations for a moment: other members do not answer");
+            log.warn("this server may return older configurations for a moment: other members do not respond");
         }
         try {
             Threads.await(sharedLog.readIndex().whenCurrent(), FIRST_READ_TIMEOUT_MS, "asking for a quorum");
@@ -279,7 +279,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             Threads.await(
                     agreement.whenConnecting().thenCompose(known -> membership.copiedFromAll()), timeoutMs, "copying");
         } catch (IOException incomplete) {
-            log.warn("the lists are incomplete: other members have not sent all within {} ms", timeoutMs);
+            log.warn(
+                    "the instance lists may be incomplete: other members did not send all their registrations"
+                            + " within {} ms",
+                    timeoutMs);
         }
     }
 

@@ -39,7 +39,7 @@ final class DataDirectory {
         for (Map.Entry<String, String> other : OTHERS.entrySet()) {
             if (Files.exists(directory.resolve(other.getKey())) && !hasOwnFiles(directory)) {
                 throw new IOException("data-dir: " + directory + " has the data of " + other.getValue()
-                        + ", which Roster cannot read (expected: an empty directory, or one of Roster)");
+                        + ", which Roster cannot read. Choose an empty directory, or one that Roster created");
             }
         }
     }

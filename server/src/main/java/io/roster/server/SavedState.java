@@ -92,8 +92,8 @@ final class SavedState implements AutoCloseable {
                 throw new IOException("data-dir: " + describe(config.dataDirectory(), unusable), unusable);
             }
             log.warn(
-                    "the state of the registry is not saved: {} (expected: a directory that this server can write, or"
-                            + " warm-start=false)",
+                    "the state of the registry is not saved: {}. Set --data-dir to a writable directory, or"
+                            + " turn saving off with --warm-start=false",
                     unusable.getMessage());
             return new SavedState(EarlierState.UNKNOWN, null, null, 0, PrivateFiles.problem(unusable));
         }

@@ -77,16 +77,16 @@ record ServerBase(
         AccountStore accounts = durable == null ? AccountStore.NONE : durable;
         AccessControl access = resources.add(openAccess(config, accounts, tls != null, files, workers));
         if (config.isOn(Setting.NACOS_TOKENS) && !access.authenticator().acceptTokensOfNacos()) {
-            throw new ConfigException(
-                    Setting.NACOS_TOKENS.key()
-                            + ": the token-key is a public example, with which anyone can log in (expected: a secret key, in Nacos, too)");
+            throw new ConfigException(Setting.NACOS_TOKENS.key()
+                    + ": the token-key is a public example, with which anyone can log in. Replace it"
+                    + " with a secret key, here and in Nacos");
         }
         // Only now: access control has reported a key that others could read.
         DataDirectory.restrict(config.dataDirectory());
         long heartbeatMs = config.limits().heartbeats().intervalMs();
         if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
             log.warn(
-                    "{}: {} instead of {}, because instances must not time out between two heartbeats",
+                    "{} is set to {} instead of {}, because instances must not time out between two heartbeats",
                     Setting.HEARTBEAT_INTERVAL.key(),
                     heartbeatMs,
                     config.millis(Setting.HEARTBEAT_INTERVAL));
@@ -114,7 +114,8 @@ record ServerBase(
         Path ofServerAlone = config.dataDirectoryOutsideCluster();
         if (ofServerAlone != null && Files.isDirectory(DurableStore.directoryIn(ofServerAlone))) {
             log.warn(
-                    "the durable data of the server in {} is not used; to bring it into the cluster, start one member"
+                    "the durable data of the standalone server in {} is not used; to bring it into the cluster,"
+                            + " start one member"
                             + " with --data-dir {}",
                     ofServerAlone,
                     ofServerAlone);
@@ -147,7 +148,10 @@ record ServerBase(
         Path users = config.users();
         if (users == null) {
             if (!config.isLoopback()) {
-                log.warn("insecure: every client that can reach {} may do everything", config.bind());
+                log.warn(
+                        "insecure: authentication is off, so anyone who can reach {} can read and change"
+                                + " everything. Set --users to turn it on",
+                        config.bind());
             }
             return AccessControl.off();
         }

@@ -89,7 +89,7 @@ final class ServerPorts {
         int wanted = config.count(Setting.MAX_HTTP_CONNECTIONS);
         if (maxConnections < wanted) {
             log.info(
-                    "{}: {} instead of {}, because the process may open too few files (remedy: a higher ulimit -n)",
+                    "{} is lowered to {} from {}, because the limit on open files is too low. Raise it with ulimit -n",
                     Setting.MAX_HTTP_CONNECTIONS.key(),
                     maxConnections,
                     wanted);

@@ -152,7 +152,7 @@ class ChangingClusterTest {
 
         assertThatThrownBy(() -> operator.forgetMember(
                         ForgetMemberRequest.newBuilder().setMember(secondName).build()))
-                .hasMessageContaining("expected: a lost member");
+                .hasMessageContaining("Only a lost member");
         assertThat(operator.removeMember(RemoveMemberRequest.newBuilder()
                                 .setMember(secondName)
                                 .build())
@@ -167,7 +167,7 @@ class ChangingClusterTest {
         int secondPort = Ports.free();
         String[] members = {"127.0.0.1:" + firstPort, "127.0.0.1:" + secondPort};
         ManagedChannel first = start(firstPort, members);
-        assertThat(refusalOfRead(first)).startsWith("UNAVAILABLE: waiting for a majority");
+        assertThat(refusalOfRead(first)).startsWith("UNAVAILABLE: waiting for a quorum");
 
         start(secondPort, members);
 

@@ -100,7 +100,7 @@ class ClusterKeyTest {
 
         assertThatThrownBy(() -> start(1, OTHER_KEY))
                 .hasMessageContaining(name(0) + " accepts only servers with the token.key of the cluster")
-                .hasMessageContaining("a copy of that file");
+                .hasMessageContaining("Copy that file");
 
         servers.get(0).close();
         start(0, OTHER_KEY);

@@ -182,7 +182,7 @@ class DurableDataTest {
                 },
                 task -> new Thread(task).start());
         for (int i = 0; i < 50; i++) {
-            assertThat(files.backUp(folder, folder.resolve("backup"))).contains("1 persistent instances");
+            assertThat(files.backUp(folder, folder.resolve("backup"))).contains("1 persistent instance,");
         }
         isOver.set(true);
         writer.get(1, TimeUnit.MINUTES);

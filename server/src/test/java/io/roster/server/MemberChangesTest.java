@@ -130,7 +130,8 @@ class MemberChangesTest {
         start("A", "A");
         eventually(() -> site('A').publish("a", "in a second log"));
 
-        eventually(() -> assertThat(site('A').roster("status")).contains("another Raft log", "empty data directory"));
+        eventually(
+                () -> assertThat(site('A').roster("status")).contains("a different Raft log", "empty data directory"));
         eventually(() -> site('B').publish("a", "of the majority"));
         assertThat(site('B').roster("config", "get", "a", "--linearizable")).isEqualTo("of the majority");
         assertThat(members('B').getDurableLog().getProblem()).doesNotContain("differs");

@@ -73,9 +73,9 @@ class MoveReadOnlyTest extends Sites {
                 () -> assertThat(here.roster("migrate", "held", "--json")).contains("REASON_DELETED_WHILE_READ_ONLY"));
         assertThat(there.content("deleted")).isEqualTo("theirs");
         here.deregister("orders", 2, true);
-        assertThatThrownBy(() -> here.roster("migrate", "finish")).hasMessageContaining("the sides are not equal");
+        assertThatThrownBy(() -> here.roster("migrate", "finish")).hasMessageContaining("the registries differ");
         assertThatThrownBy(() -> here.roster("migrate", "enable-writes"))
-                .hasMessageContaining("no read-only migration runs");
+                .hasMessageContaining("no read-only migration is running");
     }
 
     @Test

@@ -94,7 +94,7 @@ class MoveSecretsTest extends Sites {
         here.publish("shared", "password=typed");
 
         awaitDifference(here, "is missing", "foreign");
-        awaitDifference(here, "sealed here", "unsealed");
+        awaitDifference(here, "sealed in Roster", "unsealed");
         awaitDifference(here, "sealed in the source", "shared");
         assertThat(here.content("unsealed")).isEqualTo(first);
         assertThat(there.content("shared")).isEqualTo(second);
@@ -124,7 +124,7 @@ class MoveSecretsTest extends Sites {
 
         there.awaitContent("rotated", rotated);
         awaitDifference(here, "ciphertext", "shortened");
-        awaitDifference(here, "sealed here", "swapped");
+        awaitDifference(here, "sealed in Roster", "swapped");
         assertThat(List.of(there.content("shortened"), here.content("swapped"))).containsOnly(first);
     }
 
@@ -138,7 +138,7 @@ class MoveSecretsTest extends Sites {
 
         assertThat(here.check(CheckSourceRequest.newBuilder().setSource(Api.ROSTER.at(there.port())))
                         .toString())
-                .contains(missing + "here", missing + "in the source");
+                .contains(missing + "in Roster", missing + "in the source");
         here.move().startMove(StartMoveRequest.getDefaultInstance());
         eventually(
                 () -> assertThat(here.status().getDifferencesList().toString()).contains("feature: " + missing));

@@ -92,7 +92,7 @@ class MoveTest extends Sites {
                 .extracting(MoveStatus::getClientsThere, MoveStatus::getClientsHere)
                 .containsExactly(1, 1));
         assertThatThrownBy(() -> here.move().finishMove(FinishMoveRequest.getDefaultInstance()))
-                .hasMessageContaining("1 clients are there and 1 here");
+                .hasMessageContaining("1 in the source, 1 in Roster");
 
         here.move().finishMove(FinishMoveRequest.newBuilder().setForce(true).build());
         here.awaitPorts("orders", 2);
@@ -262,8 +262,8 @@ class MoveTest extends Sites {
         there.publish("second", "theirs");
 
         assertThat(texts(here.check(Api.NACOS_2.at(there.port())).getFindingsList()))
-                .startsWith(
-                        "KIND_CONFLICT configuration public/DEFAULT_GROUP/first: both sides have it, with other content or attributes");
+                .startsWith("KIND_CONFLICT configuration public/DEFAULT_GROUP/first: both registries have it, with"
+                        + " different content or attributes");
         MoveFinding conflict = here.status().getCheck().getFindings(0);
         assertThat(conflict.getCodedSubject().getCode()).isEqualTo("CONFIGURATION");
         assertThat(conflict.getCodedText().getArguments(0).getCode()).isEqualTo("PART_CONTENT");
@@ -295,7 +295,7 @@ class MoveTest extends Sites {
                         "KIND_DIFFERENCE service .*/a-very-long-name: it is not copied.*at most 10 characters.*"))
                 .anyMatch(each -> each.matches(
                         "KIND_DIFFERENCE service .*/orders, instance 127.0.0.9:1: it is not copied.*metadata.*"))
-                .anyMatch(each -> each.endsWith("flags: the source cannot have gray version half"));
+                .anyMatch(each -> each.endsWith("flags: the source does not support gray version half"));
         here.move().startMove(StartMoveRequest.getDefaultInstance());
         here.awaitPorts("billing", 1);
         here.operator()
@@ -307,14 +307,14 @@ class MoveTest extends Sites {
 
         eventually(() -> assertThat(texts(here.status().getDifferencesList()))
                 .hasSize(4)
-                .anyMatch(
-                        each -> each.endsWith(
-                                "billing: 127.0.0.9:1 has the weight 5.0 here and 1.0 there; an operator has changed its copy here"))
                 .anyMatch(each ->
-                        each.contains("orders: 127.0.0.9:1 is listed only there; Roster refuses it: metadata")));
+                        each.endsWith("billing: 127.0.0.9:1 has the weight 5.0 in Roster and 1.0 in the source; an"
+                                + " operator has changed its replica in Roster"))
+                .anyMatch(each -> each.contains(
+                        "orders: 127.0.0.9:1 is listed only in the source; Roster rejects it: metadata")));
         assertThat(here.status().hasEqualMs()).isFalse();
         assertThatThrownBy(() -> here.move().sendClients(SendClientsRequest.getDefaultInstance()))
-                .hasMessageContaining("the sides are not equal");
+                .hasMessageContaining("the registries differ");
     }
 
     @Test
@@ -385,7 +385,7 @@ class MoveTest extends Sites {
         assertThatThrownBy(() -> here.move().startMove(StartMoveRequest.getDefaultInstance()))
                 .hasMessageContaining("was not checked");
         assertThatThrownBy(() -> here.move().sendClients(SendClientsRequest.getDefaultInstance()))
-                .hasMessageContaining("no mirror runs");
+                .hasMessageContaining("no migration is running");
         assertThatThrownBy(() -> here.move()
                         .sendClients(
                                 SendClientsRequest.newBuilder().setTo("roster").build()))
@@ -395,7 +395,7 @@ class MoveTest extends Sites {
                                 ExpectClientsRequest.newBuilder().setMinutes(61).build()))
                 .hasMessageContaining("1 to 60");
         assertThatThrownBy(() -> here.move().finishMove(FinishMoveRequest.getDefaultInstance()))
-                .hasMessageContaining("no mirror runs");
+                .hasMessageContaining("no migration is running");
         assertThat(here.status()).isEqualTo(MoveStatus.getDefaultInstance());
 
         assertThat(texts(here.check(Api.NACOS_3.at(closed.port())).getFindingsList()))
@@ -406,7 +406,7 @@ class MoveTest extends Sites {
                         .getFindingsList()))
                 .singleElement()
                 .asString()
-                .contains("does not answer like Nacos");
+                .contains("does not respond like Nacos");
     }
 
     @Test
@@ -469,7 +469,8 @@ class MoveTest extends Sites {
         there.register("orders", 3);
         here.check(Api.ROSTER.at(there.port()));
         here.start(StartMoveRequest.newBuilder().setReserve(true));
-        eventually(() -> assertThat(here.roster("migrate", "status")).contains("; 1 client there, 0 here"));
+        eventually(
+                () -> assertThat(here.roster("migrate", "status")).contains("; 1 client in the source, 0 in Roster"));
 
         for (Site side : List.of(there, here)) {
             int port = side == there ? 1 : 2;

@@ -32,12 +32,12 @@ class MoveUnknownTest extends Sites {
         Site here = site("here");
         SourceProxy proxy = opened(new SourceProxy(there.port()));
         here.mirror(proxy.address());
-        assertThat(here.roster("migrate", "status")).contains("0 clients there");
+        assertThat(here.roster("migrate", "status")).contains("0 clients in the source");
 
         proxy.rewrite(uri -> uri.replace("/loader/", "/missing/"));
         assertThatThrownBy(() -> here.roster("migrate", "finish"))
-                .hasMessageContaining("the number of clients there is unknown");
-        assertThat(here.roster("migrate", "status")).contains("unknown number of clients there", "404");
+                .hasMessageContaining("the number of clients in the source registry is unknown");
+        assertThat(here.roster("migrate", "status")).contains("unknown number of clients in the source", "404");
         assertThat(here.roster("migrate", "finish", "--force")).contains("finished");
     }
 
@@ -102,7 +102,7 @@ class MoveUnknownTest extends Sites {
         assertThat(here.roster("migrate", "check", proxy.address())).doesNotContain("prod");
 
         assertThatThrownBy(() -> here.roster("migrate", "check", proxy.address(), "--only", "typo"))
-                .hasMessageContaining("neither side has it");
+                .hasMessageContaining("it exists in neither registry");
         here.roster("migrate", "check", proxy.address(), "--only", "prod", "--read-only");
         here.roster("migrate", "start", "--read-only");
         here.awaitEqual();
@@ -130,10 +130,10 @@ class MoveUnknownTest extends Sites {
         listen(there, "prod2/a");
         proxy.rewrite(uri -> uri.replace("/cs/listener", "/missing"));
         eventually(() -> assertThatThrownBy(() -> here.roster("migrate", "finish"))
-                .hasMessageContaining("what the clients there use is unknown"));
+                .hasMessageContaining("what the clients of the source registry use is unknown"));
         proxy.rewrite(uri -> uri);
         assertThatThrownBy(() -> here.roster("migrate", "finish"))
-                .hasMessageContaining("clients there use prod2/DEFAULT_GROUP/a");
+                .hasMessageContaining("clients of the source registry use prod2/DEFAULT_GROUP/a");
         here.awaitContent("prod2/a", "value");
     }
 

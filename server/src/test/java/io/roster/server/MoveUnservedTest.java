@@ -75,7 +75,7 @@ class MoveUnservedTest {
             assertThat(here.status().getSending().getUnable()).isEqualTo(2);
 
             eventually(() -> assertThatThrownBy(() -> here.move().finishMove(FinishMoveRequest.getDefaultInstance()))
-                    .hasMessageContaining("2 clients must stay there"));
+                    .hasMessageContaining("must stay in Nacos (2 in all)"));
         } finally {
             proxy.stop(0);
         }

@@ -132,7 +132,7 @@ class NetworkBackupTest extends Sites {
             assertThat(file()).doesNotExist();
 
             assertThat(download(port, as(server.operator)).err()).isEmpty();
-            assertThat(BackupVerifier.verify(file())).endsWith(" 1 configurations");
+            assertThat(BackupVerifier.verify(file())).endsWith(" 1 configuration");
             Files.delete(file());
         }
         eventually(() -> assertThat(audited(OperatorGrpc.newBlockingStub(server.as(server.operator))))

@@ -145,7 +145,7 @@ final class ScalingScenario implements AutoCloseable {
         // A pod with an old volume has given up waiting for a leader by now.
         List<String> log = pod.server().output();
         return log.stream().anyMatch(line -> line.contains("is not another member"))
-                && (!pod.hadData() || log.stream().anyMatch(line -> line.contains("the durable data may be old")))
+                && (!pod.hadData() || log.stream().anyMatch(line -> line.contains("the durable data may be stale")))
                 && pod.passes("livenessProbe");
     }
 

@@ -249,7 +249,7 @@ class PasswordChangeIT {
             await().atMost(Timeouts.PROCESS)
                     .untilAsserted(() -> assertThat(admin.call("roster.v1.Operator/RevokeLogins {\"user\":\"orders\"}")
                                     .toString())
-                            .contains("FAILED_PRECONDITION", "update that server first"));
+                            .contains("FAILED_PRECONDITION", "upgrade that server first"));
             await().atMost(Timeouts.PROCESS)
                     .ignoreExceptions()
                     .untilAsserted(() ->

@@ -407,7 +407,7 @@ class RollingUpgradeIT {
             if (!answer.isSuccess()) {
                 assertThat(answer.toString())
                         .as("%.200s", change)
-                        .contains(servers.name(2), "update that server first");
+                        .contains(servers.name(2), "upgrade that server first");
                 refused.add(change);
             }
         }

@@ -41,10 +41,11 @@ public record Cluster(
     public CompletableFuture<Void> forget(String member) {
         return membership.forget(member).thenAccept(isForgotten -> {
             if (!isForgotten) {
-                throw RegistryException.precondition("member " + member
-                        + " is connected, perhaps through another member, or unknown (expected: a lost member)");
+                throw RegistryException.precondition("cannot forget " + member + ": it is unknown or still"
+                        + " connected, perhaps through another member. Only a lost member can be forgotten; see"
+                        + " roster members");
             }
-            log.warn("member {} will not return: its clients' instances are removed", member);
+            log.warn("member {} is forgotten, so the instances of its clients are removed", member);
         });
     }
 
@@ -104,6 +105,8 @@ public record Cluster(
             return REMOVED;
         }
         String certificate = port.problem();
-        return certificate.isEmpty() ? membership.view().problem() : "other servers refuse this one: " + certificate;
+        return certificate.isEmpty()
+                ? membership.view().problem()
+                : "the other members reject this server: " + certificate;
     }
 }

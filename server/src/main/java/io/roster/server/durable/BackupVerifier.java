@@ -47,7 +47,7 @@ public final class BackupVerifier {
         }
         for (ConfigEntry entry : state.configs().all()) {
             if (!entry.history().stream().allMatch(each -> each.isRemoval() || contents.contains(each.digest()))) {
-                throw new IOException(file + ": a content of " + entry.key() + " is missing");
+                throw new IOException(file + ": the content of a version of " + entry.key() + " is missing");
             }
         }
         return state.describe();

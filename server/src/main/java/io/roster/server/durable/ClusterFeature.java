@@ -9,7 +9,7 @@ package io.roster.server.durable;
 public enum ClusterFeature {
     LOGIN_REVOCATION(4, "revoking logins"),
     MEMBERS_IN_LOG(4, "keeping the members in the Raft log"),
-    ROLLOUT_RULES(4, "the present rules of rollouts, and config apply --rollout");
+    ROLLOUT_RULES(4, "the current rollout rules, config apply --rollout");
 
     private final int version;
     private final String description;

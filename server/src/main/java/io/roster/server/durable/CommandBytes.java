@@ -40,14 +40,13 @@ final class CommandBytes {
             if (stored.getVersion() > newest
                     || (stored.getSerializedSize() != command.length
                             && !FormatVersions.isKnown(StoredCommand.parseFrom(command)))) {
-                throw new NewerVersionException(
-                        "a command of the durable log", Math.max(stored.getVersion(), newest + 1));
+                throw new NewerVersionException("a command of the Raft log", Math.max(stored.getVersion(), newest + 1));
             }
         } catch (InvalidProtocolBufferException unreadable) {
-            throw new IOException("the durable log has a command that cannot be read", unreadable);
+            throw new IOException("the Raft log has a command that cannot be read", unreadable);
         }
         if (stored.getBodyCase() == StoredCommand.BodyCase.BODY_NOT_SET) {
-            throw new IOException("the durable log has a command without a kind");
+            throw new IOException("the Raft log has a command without a kind");
         }
         return stored;
     }

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableCommands {
 
-    private static final String RAISE = "raise principal-share";
+    private static final String RAISE = "raise --principal-share";
 
     private final DurableStore store;
     private final Registry registry;

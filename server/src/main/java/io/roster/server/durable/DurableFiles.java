@@ -114,7 +114,8 @@ public final class DurableFiles {
     public String restore(Path file, Path data) throws IOException {
         Path directory = DurableStore.directoryIn(data);
         if (Files.exists(directory)) {
-            throw new IOException(directory + " exists (expected: a data directory without durable data)");
+            throw new IOException(directory + " already exists, so nothing was restored. Stop the server, move"
+                    + " that directory aside and try again");
         }
         // Files from before the restore may be damaged, and only the backup has their contents.
         ContentStore contents =
@@ -174,13 +175,14 @@ public final class DurableFiles {
             throw notReplaced;
         }
         PrivateFiles.forceDirectoryOf(directory);
-        return state.describe() + "; the former files are in " + aside;
+        return state.describe() + "; the previous files are in " + aside;
     }
 
     private static Path existing(Path data) throws IOException {
         Path directory = DurableStore.directoryIn(data);
         if (!Files.isDirectory(directory)) {
-            throw new IOException(directory + " does not exist (expected: the durable data of a server)");
+            throw new IOException(directory + " does not exist. Check that --data-dir names the data directory"
+                    + " of a server that has durable data");
         }
         return directory;
     }

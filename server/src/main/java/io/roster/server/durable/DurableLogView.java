@@ -62,7 +62,6 @@ public record DurableLogView(
         }
         return !problem.isEmpty() || silentVoters.isEmpty()
                 ? problem
-                : "these servers count for the majority, but do not follow the durable log: "
-                        + String.join(", ", silentVoters);
+                : "these voting members do not replicate the Raft log: " + String.join(", ", silentVoters);
     }
 }

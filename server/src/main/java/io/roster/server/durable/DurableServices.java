@@ -209,7 +209,7 @@ final class DurableServices {
                 && command.applyToHeld(held).equals(held)) {
             throw RegistryException.notFound("no drain of the " + command.drain() + " is in force");
         } else if (expected != null && command.action() == DrainCommand.Action.START && expected != drainRevision) {
-            throw RegistryException.aborted("another drain came first; nothing was drained");
+            throw RegistryException.aborted("nothing was drained, because another drain came first; try again");
         } else if (expected != null && command.action() == DrainCommand.Action.EXPIRE) {
             instances.forEach((name, keys) -> keys.forEach(key -> {
                 KeptDrains kept = data(name).drains.get(key);

@@ -30,6 +30,7 @@ import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.UnusableRecordsException;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Quantity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ final class DurableState implements DurableData {
                 || failure instanceof RejectedExecutionException) {
             return failure;
         }
-        log.error("a durable command has failed, and counts as refused", failure);
+        log.error("an entry of the Raft log could not be applied, and counts as rejected", failure);
         return RegistryException.serverFailed();
     }
 
@@ -281,7 +282,7 @@ final class DurableState implements DurableData {
     synchronized void restore(Record record) {
         othersDigest = null;
         switch (record.getKindCase()) {
-            case CLIENT -> throw new IllegalArgumentException("it is the saved state of a server (expected: a backup)");
+            case CLIENT -> throw new IllegalArgumentException("it is a server's registry snapshot, not a backup");
             case NAMESPACE -> put(StoredMapper.namespace(record.getNamespace()));
             case ACCOUNT -> accounts = accounts.with(AccountMapper.account(record.getAccount()));
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
@@ -359,10 +360,11 @@ final class DurableState implements DurableData {
 
     /** How much there is, for operators. */
     synchronized String describe() {
-        return services.names().size() + " services, " + services.instanceCount() + " persistent instances, "
-                + namespaces.size()
-                + " namespaces, " + accounts.all().size() + " accounts and "
-                + configs.all().size() + " configurations";
+        return Quantity.of(services.names().size(), "service") + ", "
+                + Quantity.of(services.instanceCount(), "persistent instance") + ", "
+                + Quantity.of(namespaces.size(), "namespace") + ", "
+                + Quantity.of(accounts.all().size(), "account") + " and "
+                + Quantity.of(configs.all().size(), "configuration");
     }
 
     /** Everything as records. They are created lazily from a copy that is made now. */

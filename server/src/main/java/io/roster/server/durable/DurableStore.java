@@ -79,8 +79,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     /** Why this server may lack durable data that others have. {@link #NOTHING} is final once the server has started. */
     private enum Missing {
-        MAJORITY("waiting for a majority of the servers, which may have durable data that this one lacks"),
-        COPY("waiting for a copy of the durable data, which needs a majority of the servers that have it"),
+        MAJORITY("waiting for a quorum, because the other members may have durable data that this server lacks"),
+        COPY("waiting to replicate the durable data, which needs a quorum of the members that have it"),
         NOTHING("");
 
         private final String text;
@@ -359,7 +359,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public CompletableFuture<Void> transferLead(String server) {
         if (!isOpen()) {
             return CompletableFuture.failedFuture(RegistryException.precondition(
-                    "this server has no durable data yet (expected: a log that a server leads)"));
+                    "there is no leader yet: the Raft log starts with the first change to durable data"));
         }
         return commands.open().thenCompose(open -> open.transferLead(server)).exceptionallyCompose(failure -> {
             Throwable cause = Futures.cause(failure);

@@ -205,7 +205,7 @@ final class LogApplier implements CommandLog.Applier {
     LiveBackup backUp(boolean isStale) {
         if (!isLoaded) {
             // An empty backup could replace a good one.
-            throw RegistryException.precondition("this server has no durable data (expected: something to back up)");
+            throw RegistryException.precondition("there is nothing to back up: this server has no durable data yet");
         }
         synchronized (this) {
             LiveBackup backup = new LiveBackup(state, isStale, openBackups::decrementAndGet);

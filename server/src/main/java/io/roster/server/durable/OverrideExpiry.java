@@ -98,7 +98,12 @@ final class OverrideExpiry {
     private static Ack<@Nullable Void> logged(String what, ServiceName service, InstanceKey key, long ms) {
         return outcome -> {
             if (outcome.isApplied()) {
-                log.info("the {} of {} in {} ends: not registered for {} ms", what, key, service, ms);
+                log.info(
+                        "the {} of {} in {} has expired: the instance was not registered for {} ms",
+                        what,
+                        key,
+                        service,
+                        ms);
             }
         };
     }

@@ -15,6 +15,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
+import io.roster.server.text.Quantity;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
         }
         running.acquireUninterruptibly(RUNNING);
         if (!services.isEmpty()) {
-            log.info("restored the durable data of {} services", services.size());
+            log.info("restored the durable data of {}", Quantity.of(services.size(), "service"));
         }
         RegistryStats stats = registry.stats();
         Limits limits = registry.limits();
@@ -73,7 +74,8 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
                 || stats.heldServices() > limits.services()
                 || stats.bytes() > limits.memory().registryBytes()) {
             log.warn(
-                    "the durable data exceeds the present limits; it is kept, and new instances are refused: {} instances of {}"
+                    "the durable data exceeds the current limits; it is kept, but new instances are rejected:"
+                            + " {} instances of {}"
                             + " services with {} bytes (expected: at most {}, {} and {})",
                     stats.claims(),
                     stats.heldServices(),

@@ -86,10 +86,14 @@ public final class UpgradeBackup {
         }
         try {
             String content = files.backUp(data, backup);
-            log.info("another version has written the durable data; saved {} to {}", content, backup);
+            log.info(
+                    "the durable data was written by another version of Roster; for a downgrade, saved" + " {} to {}",
+                    content,
+                    backup);
         } catch (IOException failure) {
             log.warn(
-                    "another version has written the durable data, and no backup of it could be saved to {}: {}",
+                    "the durable data was written by another version of Roster, and the backup for a downgrade"
+                            + " could not be saved to {}: {}",
                     backup,
                     failure.getMessage());
         }

@@ -83,9 +83,9 @@ final class WaitingCommands {
      */
     CompletableFuture<Outcome<@Nullable Object>> write(long number, byte[] command) {
         if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
-            return CompletableFuture.failedFuture(
-                    RegistryException.exhausted("too many changes wait for the disk; try again in " + RETRY_MS + " ms")
-                            .retryAfter(RETRY_MS));
+            return CompletableFuture.failedFuture(RegistryException.exhausted(
+                            "too many changes are waiting for the disk; try again in " + RETRY_MS + " ms")
+                    .retryAfter(RETRY_MS));
         }
         CompletableFuture<Outcome<@Nullable Object>> request = new CompletableFuture<>();
         all.put(number, request);

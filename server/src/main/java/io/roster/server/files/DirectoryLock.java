@@ -38,7 +38,8 @@ public final class DirectoryLock implements AutoCloseable {
             throw failure;
         }
         channel.close();
-        throw new IOException(directory + " is in use by another server (expected: a directory of its own)");
+        throw new IOException(
+                directory + " is in use by another server. Stop that server, or choose a" + " different --data-dir");
     }
 
     @Override

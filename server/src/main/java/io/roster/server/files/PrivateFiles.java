@@ -161,8 +161,8 @@ public final class PrivateFiles {
         String reason = failure instanceof NoSuchFileException
                 ? ": no such file or directory"
                 : failure instanceof AccessDeniedException
-                        ? ": no access"
-                        : failure instanceof FileAlreadyExistsException ? ": exists already" : "";
+                        ? ": permission denied"
+                        : failure instanceof FileAlreadyExistsException ? ": already exists" : "";
         return failure.getMessage() + reason;
     }
 }

@@ -65,10 +65,10 @@ import org.jspecify.annotations.Nullable;
 public final class Migration implements Feature {
 
     /** Calls of operators wait for the source and for other members. Few are made at the same time. */
-    private static final Purpose CALLS = new Purpose("migration-calls", "calls about the move", 4, 100);
+    private static final Purpose CALLS = new Purpose("migration-calls", "migration requests", 4, 100);
 
     /** Other members must not wait for an operator's call. Each asks about once a second. */
-    private static final Purpose PLAN_ANSWERS = new Purpose("migration-plan", "calls about the move", 2, 100);
+    private static final Purpose PLAN_ANSWERS = new Purpose("migration-plan", "migration requests", 2, 100);
 
     private final @Nullable PlanFile file;
     private final Supplier<MigrationRunner> newRunner;

@@ -57,7 +57,7 @@ public final class SnapshotStore implements AutoCloseable {
     private static final long HISTORY_EVERY_MS = 300_000;
 
     private static final String REMEDY =
-            "Clients register again by themselves; with durable=false, set overrides and service settings again";
+            "Clients register again by themselves; with --durable=false, set overrides and service settings again";
 
     /** The lane plans its own next task, so only a few wait. A dropped one is made up for by the next periodic save. */
     private static final Purpose WRITES = new Purpose("snapshot", "writes of the state", 1, 1_000);

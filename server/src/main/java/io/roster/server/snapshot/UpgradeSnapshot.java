@@ -41,7 +41,8 @@ public final class UpgradeSnapshot {
             // A lost or damaged marker is no reason to replace the copy.
             if (Files.exists(snapshot) && !(last.isEmpty() && Files.exists(copy))) {
                 copy(snapshot, copy);
-                log.info("another version has written {}; saved it to {}", snapshot, copy);
+                log.info(
+                        "{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
             }
             PrivateFiles.write(data.resolve(OPENED_BY), version.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {

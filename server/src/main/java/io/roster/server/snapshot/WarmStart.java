@@ -44,6 +44,7 @@ import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.StoredMapper;
 import io.roster.server.storage.TrafficMapper;
+import io.roster.server.text.Quantity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,7 +105,7 @@ final class WarmStart {
                 default -> refused.incrementAndGet();
             }
         } catch (RegistryException | IllegalArgumentException refusal) {
-            log.debug("warm start: a record is refused: {}", refusal.getMessage());
+            log.debug("warm start: a record was rejected: {}", refusal.getMessage());
             refused.incrementAndGet();
         }
     }
@@ -123,15 +124,14 @@ final class WarmStart {
         }
         if (services > 0) {
             log.info(
-                    "warm start: restored {} instances of {} services; the server waits for the return of their {}"
-                            + " clients",
-                    claims,
-                    services,
-                    clientsByIndex.size());
+                    "warm start: restored {} of {}; waiting for {} to reconnect",
+                    Quantity.of(claims, "instance"),
+                    Quantity.of(services, "service"),
+                    Quantity.of(clientsByIndex.size(), "client"));
         }
         if (beyondLimits.get() > 0) {
             log.warn(
-                    "warm start: {} saved values exceed the present limits; they are kept, and new ones are refused",
+                    "warm start: {} saved values exceed the current limits; they are kept, but new ones are rejected",
                     beyondLimits.get());
         }
         if (refused.get() > 0) {

@@ -320,8 +320,8 @@ public final class ConfigMapper {
         return history.stream()
                 .filter(version -> version.revision() == revision && !version.isRemoval())
                 .findAny()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "revision in force: " + revision + " (expected: one of the history that has a content)"));
+                .orElseThrow(() -> new IllegalArgumentException("revision in force: " + revision
+                        + " (expected: a revision in the history that is not a deletion)"));
     }
 
     private static ContentDigest digest(StoredConfigVersion stored) {

@@ -17,6 +17,6 @@ public final class NewerVersionException extends IOException {
      */
     public NewerVersionException(String what, int version) {
         super(what + " has version " + version + " (expected: at most " + FormatVersions.KNOWN.newest()
-                + "): a newer server has written it, so update this one");
+                + "): a newer release of Roster wrote it, so upgrade this server");
     }
 }

@@ -175,7 +175,7 @@ public class RecordFile {
         if (length > 0) {
             bytes[0] = (byte) tag;
             if (input.readNBytes(bytes, 1, length - 1) < length - 1) {
-                throw new InvalidProtocolBufferException("its end is missing");
+                throw new InvalidProtocolBufferException("it is truncated");
             }
         }
         return Record.parseFrom(bytes);

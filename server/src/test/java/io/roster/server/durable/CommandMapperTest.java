@@ -169,7 +169,7 @@ class CommandMapperTest {
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
         assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("version 5 (expected: at most 4): a newer server has written it");
+                .hasMessageContaining("version 5 (expected: at most 4): a newer release of Roster wrote it");
     }
 
     @Test

@@ -47,7 +47,8 @@ class FailingLogTest {
                 ReopeningLog::thread);
         WaitingCommands commands = new WaitingCommands(newer);
         for (int i = 0; i < 2; i++) {
-            assertThat(refusal(commands)).hasMessageContaining("a newer server has written it, so update this one");
+            assertThat(refusal(commands))
+                    .hasMessageContaining("a newer release of Roster wrote it, so upgrade this server");
         }
         assertThat(attempts).hasValue(1);
         assertThat(newer.isOpen()).isFalse();

@@ -135,7 +135,7 @@ class SnapshotFileTest {
         Files.write(file.path(), newer);
         assertThatThrownBy(this::read)
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("registry.snapshot has version 5 (expected: at most 4): a newer server");
+                .hasMessageContaining("registry.snapshot has version 5 (expected: at most 4): a newer release");
     }
 
     @Test

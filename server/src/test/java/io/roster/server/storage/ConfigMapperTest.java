@@ -46,10 +46,10 @@ class ConfigMapperTest {
         assertRefused(StoredConfig.Builder::clearHistory, "configuration dev/g/a has no versions");
         assertRefused(
                 config -> config.getGraysBuilder(0).setRevision(7),
-                "revision in force: 7 (expected: one of the history that has a content)");
+                "revision in force: 7 (expected: a revision in the history that is not a deletion)");
         assertRefused(
                 config -> config.setCurrent(1),
-                "revision in force: 1 (expected: one of the history that has a content)");
+                "revision in force: 1 (expected: a revision in the history that is not a deletion)");
         assertRefused(
                 config -> config.getHistoryBuilder(0).setMd5(ByteString.EMPTY),
                 "digests of revision 3: 32 and 0 bytes (expected: 32 and 16)");

@@ -166,14 +166,15 @@ public final class Backups implements Feature {
                 .join();
         if (failure != null && !allowsStale) {
             throw RegistryException.unavailable(
-                    Futures.cause(failure).getMessage() + ". To accept its data all the same, use --allow-stale");
+                    Futures.cause(failure).getMessage() + ". To back up this member's data anyway, use --allow-stale");
         }
         return failure != null;
     }
 
     private DurableStore store() {
         if (store == null) {
-            throw RegistryException.precondition("this server has no durable data (expected: durable=true)");
+            throw RegistryException.precondition(
+                    "there is no durable data to back up: this server runs with" + " --durable=false");
         }
         return store;
     }

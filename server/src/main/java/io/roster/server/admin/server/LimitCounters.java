@@ -50,7 +50,7 @@ public record LimitCounters(
                 .summed("slow_consumer_connections", unread.disconnectedCount(), "of", "connection");
         counters.gauge("roster_unread_bytes", "Memory of large responses that clients have not read")
                 .own("unread_bytes", unread.usedBytes());
-        counters.gauge("roster_partial_message_bytes", "Memory of requests that are not answered")
+        counters.gauge("roster_partial_message_bytes", "Memory of requests that wait for a response")
                 .own(
                         "partial_message_bytes",
                         ports.stream()

@@ -34,7 +34,7 @@ public final class LogLevels {
             throw RegistryException.invalid("level", level, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
         }
         if (!(LoggerFactory.getLogger(logger) instanceof Logger known)) {
-            throw RegistryException.precondition("the program that embeds this server does not log with Logback");
+            throw RegistryException.precondition("the application that embeds this server does not log with Logback");
         }
         String previous = known.getEffectiveLevel().toString();
         known.setLevel(Level.valueOf(level));

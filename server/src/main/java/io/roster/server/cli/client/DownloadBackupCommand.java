@@ -36,14 +36,14 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code download-backup}. */
 @Command(
-        description = "Backs up the durable data over the network, from any member. The backup has every write that "
-                + "was acknowledged before. Needs the role operate in all namespaces.")
+        description = "Backs up the durable data over the network, from any member. The backup has every write"
+                + " that was acknowledged before the call. Needs the role operate in all namespaces.")
 final class DownloadBackupCommand extends ServerCommand {
 
     @Parameters(
             paramLabel = "FILE",
-            description =
-                    "The backup to write, or - for standard output. Only a complete one replaces an existing file.")
+            description = "The backup to write, or - for standard output. An existing file is replaced only when the"
+                    + " backup is complete.")
     private OutputFile file = new OutputFile("");
 
     @Option(
@@ -98,7 +98,7 @@ final class DownloadBackupCommand extends ServerCommand {
         } catch (StatusRuntimeException refusal) {
             if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new CommandException(
-                        "this server sends no backups: update it, or run roster backup on its machine");
+                        "this server is too old to send backups: upgrade it, or run roster backup on its machine");
             }
             throw refusal;
         }

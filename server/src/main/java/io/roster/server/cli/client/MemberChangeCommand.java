@@ -40,7 +40,7 @@ abstract class MemberChangeCommand extends ServerCommand {
                                 AddMemberRequest.newBuilder().setMember(member).build());
                 String result = added.getEffect().getChanges()
                         ? "Added " + member + ". Start it with all members in its --cluster-members."
-                        : member + " is a member already.";
+                        : member + " is already a member.";
                 conclude(added, result, added.getEffect(), added.getFailedList(), out);
             }
         }
@@ -58,7 +58,7 @@ abstract class MemberChangeCommand extends ServerCommand {
                                 .build());
                 String result = removed.getEffect().getChanges()
                         ? "Removed " + member + ". Stop it now."
-                        : member + " was removed before.";
+                        : member + " was already removed.";
                 conclude(removed, result, removed.getEffect(), removed.getFailedList(), out);
             }
         }
@@ -84,7 +84,7 @@ abstract class MemberChangeCommand extends ServerCommand {
         String missed = "the member files of " + String.join(", ", failed) + " were not changed";
         String remedy = "Repeat the command when these servers run, or correct their --cluster-members";
         if (!effect.getInLog()) {
-            throw new CommandException(missed + ", so they keep the former members. " + remedy);
+            throw new CommandException(missed + ", so they keep the previous member list. " + remedy);
         }
         invocation.warn(missed + "; they learn the change from the Raft log. " + remedy);
     }

@@ -28,7 +28,7 @@ final class MembersCommand extends ServerCommand {
             return;
         }
         if (members.getMembersCount() == 0) {
-            out.println("The server belongs to no cluster.");
+            out.println("The server is standalone: it is not a member of a cluster.");
             return;
         }
         Table table = new Table("SERVER", "STATE", "SINCE", "GRPC", "VERSION", "LAG", "REPAIRS", "DIFFERENT SETTINGS");
@@ -43,7 +43,7 @@ final class MembersCommand extends ServerCommand {
                         each.getRepairs(),
                         String.join(" ", each.getDifferentSettingsList())));
         table.print(out);
-        out.println("Durable log: " + Table.printable(text(members.getDurableLog())));
+        out.println("Raft log: " + Table.printable(text(members.getDurableLog())));
         int version = members.getDurableLog().getClusterVersion();
         if (version > 0) {
             out.println("Cluster version: " + versionText(version));
@@ -55,7 +55,10 @@ final class MembersCommand extends ServerCommand {
                 .filter(feature -> !feature.isIn(version))
                 .map(ClusterFeature::description)
                 .collect(Collectors.joining(", "));
-        return version + (missing.isEmpty() ? "" : ". Upgrade and start all members for: " + missing);
+        return version
+                + (missing.isEmpty()
+                        ? ""
+                        : ". These features are available once all members are" + " upgraded and running: " + missing);
     }
 
     static String text(DurableLog log) {
@@ -63,7 +66,7 @@ final class MembersCommand extends ServerCommand {
             return log.getProblem();
         }
         if (log.getLeader().isEmpty()) {
-            return log.getTerm() == 0 ? "starts with the first change" : "no leader";
+            return log.getTerm() == 0 ? "starts with the first change to durable data" : "no leader";
         }
         return log.getServersCount() > 1 ? "led by " + log.getLeader() : "on this server";
     }

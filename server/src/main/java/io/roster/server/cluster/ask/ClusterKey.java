@@ -68,8 +68,8 @@ public final class ClusterKey {
     /** Logs that a member has no key. That is no warning at a loopback address, which only programs of this machine reach. */
     public static void logAbsence(String member) {
         log.atLevel(member.matches("(127\\..*|localhost|\\[::1]):\\d+") ? Level.INFO : Level.WARN)
-                .log(
-                        "the cluster port accepts every caller (expected: the same token-key on all servers, or cluster-ca)");
+                .log("the cluster port accepts connections without authentication. To secure it, set"
+                        + " --cluster-ca, or give all members the same --token-key");
     }
 
     /** Whether calls and answers without a proof are refused. */
@@ -102,8 +102,9 @@ public final class ClusterKey {
             requireIfShared();
         } else if (before == null || before) {
             log.warn(
-                    "member {} has another token.key or none: the cluster port accepts every caller"
-                            + " (expected: the same token-key on all servers, or cluster-ca)",
+                    "member {} has a different token.key or none, so the cluster port accepts connections"
+                            + " without authentication. To secure it, set --cluster-ca, or give all members the"
+                            + " same --token-key",
                     member);
         }
     }
@@ -115,7 +116,8 @@ public final class ClusterKey {
                 .count();
         if (!isRequired && others > 0 && others + 1 >= present.size()) {
             isRequired = true;
-            log.info("all members have the same token.key: the cluster port refuses callers without it from now on");
+            log.info("all members have the same token.key: from now on, the cluster port rejects servers"
+                    + " without this key");
             disk.offer(this::save);
         }
     }
@@ -126,7 +128,8 @@ public final class ClusterKey {
             PrivateFiles.write(file, bytes(sign(FILE)));
         } catch (IOException failure) {
             log.warn(
-                    "{} cannot be written, so after a restart the cluster port accepts every caller until all members have answered: {}",
+                    "{} cannot be written, so after a restart the cluster port requires no authentication until"
+                            + " all members have responded: {}",
                     file,
                     failure.getMessage());
         }

@@ -94,7 +94,8 @@ public final class ConfigClients {
     CompletableFuture<ListeningClientsResult> ofThisServer(ListeningClientsRequest request) {
         return log.whenApplied(request.getLogIndex(), TIMEOUT_MS).thenApply(isApplied -> {
             if (!isApplied) {
-                throw new IllegalStateException("the log is not applied until " + request.getLogIndex());
+                throw new IllegalStateException(
+                        "the Raft log has not been applied up to entry " + request.getLogIndex());
             }
             ListeningClientsResult.Builder result = ListeningClientsResult.newBuilder();
             if (request.hasKey()) {

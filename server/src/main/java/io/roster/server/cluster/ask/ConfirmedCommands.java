@@ -58,6 +58,6 @@ public final class ConfirmedCommands {
 
     private static RegistryException refusal(String problem) {
         return RegistryException.unavailable(
-                "the change is in force on this server, but " + problem + "; repeat the request to wait again");
+                "the change has taken effect on this server, but " + problem + "; repeat the request to wait again");
     }
 }

@@ -84,7 +84,8 @@ public final class FormerClients {
                     .getNow(Status.OK);
             if (status.getCode() == Status.Code.PERMISSION_DENIED) {
                 throw new IOException("data-dir: " + status.getDescription()
-                        + " (expected: a copy of that file in the data directory of this server)");
+                        + ". Copy that file from a member into the data directory of this server, or name it"
+                        + " with --token-key");
             }
         }
         return found;
@@ -110,7 +111,9 @@ public final class FormerClients {
         try {
             return Optional.of(stored(parts));
         } catch (IllegalArgumentException malformed) {
-            log.warn("a member's answer about the earlier run of this server is ignored: {}", malformed.getMessage());
+            log.warn(
+                    "ignoring a member's response about the clients that this server had before its" + " restart: {}",
+                    malformed.getMessage());
             return Optional.empty();
         }
     }

@@ -329,12 +329,20 @@ public final class GrpcTransport implements MemberTransport {
                     ? status.getCode().toString()
                     : status.getDescription().lines().findFirst().orElse("") + cause(status.getCause());
             receiver.onEnd(
-                    reason,
+                    inPlainWords(reason),
                     reason.contains("Connection refused")
                             ? MemberTransport.Ending.ENDED
                             : REJECTIONS.contains(status.getCode())
                                     ? MemberTransport.Ending.REJECTED
                                     : MemberTransport.Ending.UNKNOWN);
+        }
+
+        /** The two usual reasons are that a member has not started yet, and that it stops. */
+        private static String inPlainWords(String reason) {
+            if (reason.contains("Connection refused")) {
+                return "Connection refused. It is not running, or has a different cluster port";
+            }
+            return reason.matches("RST_STREAM .*CANCEL") ? "it has closed the connection" : reason;
         }
 
         /** TLS gives the reason, such as a certificate that has expired, only in the last cause. */

@@ -60,6 +60,7 @@ public final class KeyProofs implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Metadata answer = new Metadata();
         answer.put(RUN, run);
+        // Fixed text: members of all releases sign it.
         answer.put(PROOF, key.sign("answer " + self + ' ' + headers.get(NONCE)));
         Status status = key.isRequired() ? check(call, headers) : Status.OK;
         if (!status.isOk()) {
@@ -87,7 +88,8 @@ public final class KeyProofs implements ServerInterceptor {
         // Only the 1st, 2nd, 4th, 8th and so on: a caller must not fill the log.
         if (Long.bitCount(count) == 1) {
             log.warn(
-                    "{} was refused on the cluster port: it does not have the token.key of the members ({} such calls so far)",
+                    "{} was rejected on the cluster port: it does not have the token.key of the members"
+                            + " (rejected calls so far: {})",
                     PeerAddress.of(call.getAttributes()).address(),
                     count);
         }
@@ -161,6 +163,7 @@ public final class KeyProofs implements ServerInterceptor {
 
             private void read(Metadata answer) {
                 String named = answer.get(RUN);
+                // Fixed text: members of all releases sign it.
                 if (named != null && key.isSignature(answer.get(PROOF), "answer " + member + ' ' + nonce)) {
                     isProved = true;
                     runOfMember = named;
@@ -173,7 +176,7 @@ public final class KeyProofs implements ServerInterceptor {
 
             private Status refusal() {
                 return Status.UNAVAILABLE.withDescription(
-                        "the program at " + member + " does not have the token.key of the cluster");
+                        "the server at " + member + " does not have the token.key of the cluster");
             }
         }
     }

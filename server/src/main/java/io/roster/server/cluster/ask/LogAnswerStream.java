@@ -56,7 +56,7 @@ final class LogAnswerStream implements StreamObserver<LogCall> {
         } else {
             hasEnded = true;
             answers.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("the answers are not read")
+                    .withDescription("the member does not read the responses")
                     .asRuntimeException());
         }
     }

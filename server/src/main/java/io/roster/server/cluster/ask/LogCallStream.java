@@ -78,7 +78,7 @@ final class LogCallStream extends ClientCall.Listener<LogAnswer> {
         isCheckPlanned = false;
         long nowNs = System.nanoTime();
         if (waiting.values().stream().anyMatch(each -> nowNs - each.deadlineNs() > 0)) {
-            cancel("the member has not answered in time");
+            cancel("the member did not respond in time");
         } else {
             planCheck();
         }

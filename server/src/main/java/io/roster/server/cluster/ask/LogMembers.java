@@ -155,7 +155,6 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
         if (durable != null) {
             durable.openForOthers();
         }
-        return CompletableFuture.failedFuture(
-                new IllegalStateException("the durable log of " + self() + " is not open"));
+        return CompletableFuture.failedFuture(new IllegalStateException("the Raft log of " + self() + " is not open"));
     }
 }

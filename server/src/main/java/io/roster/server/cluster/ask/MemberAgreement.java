@@ -120,12 +120,15 @@ public final class MemberAgreement implements AutoCloseable {
     public Stream<Problem> problems() {
         ForeignLog foreign = foreignLog;
         if (foreign != null && loop.nowMs() - foreign.atMs() < FOREIGN_LOG_MS) {
-            return Problem.Kind.MEMBER_LIST.because("it is called as a member of " + String.join(",", foreign.members())
-                    + " by a server with another Raft log. Stop the servers with the wrong data, and start them with"
+            return Problem.Kind.MEMBER_LIST.because("a server with a different Raft log treats this one as a member of "
+                    + String.join(",", foreign.members())
+                    + ". Stop the servers with the wrong data, and start them with"
                     + " all members in --cluster-members and an empty data directory");
         }
         String difference = known.difference();
-        String rejected = rejection.isEmpty() ? "" : "the list of the majority is not in effect: " + rejection;
+        String rejected = rejection.isEmpty()
+                ? ""
+                : "the member list that most voters have in" + " --cluster-members cannot take effect: " + rejection;
         return Problem.Kind.MEMBER_LIST.because(rejected.isEmpty() ? difference : rejected);
     }
 
@@ -195,7 +198,7 @@ public final class MemberAgreement implements AutoCloseable {
             }
         }
         if (!rejected.isEmpty() && !rejected.equals(rejection)) {
-            log.warn("the list of the majority is not in effect: {}", rejected);
+            log.warn("the member list that most voters have in --cluster-members cannot take effect: {}", rejected);
         }
         rejection = rejected;
     }
@@ -252,9 +255,9 @@ public final class MemberAgreement implements AutoCloseable {
         } catch (RuntimeException failure) {
             Throwable cause = Futures.cause(failure);
             if (cause instanceof RegistryException || cause instanceof IOException) {
-                log.debug("the lists of members are compared again: {}", cause.getMessage());
+                log.debug("the member lists will be compared again: {}", cause.getMessage());
             } else if (isStarted) {
-                log.error("the lists of members could not be compared", cause);
+                log.error("the member lists could not be compared", cause);
             }
         }
     }

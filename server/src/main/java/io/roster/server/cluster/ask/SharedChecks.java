@@ -61,7 +61,7 @@ public final class SharedChecks implements CheckPeers {
                 .build();
         var unused = calls.ask(other, ClusterGrpc.getProbeMethod(), request, check.timeoutMs() + CALL_MS)
                 .whenComplete((answer, failure) -> done.accept(
-                        failure == null ? result(answer) : ProbeResult.notRun("server " + other + " did not answer")));
+                        failure == null ? result(answer) : ProbeResult.notRun("server " + other + " did not respond")));
     }
 
     @Override

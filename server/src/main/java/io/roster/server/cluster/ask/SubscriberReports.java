@@ -153,7 +153,7 @@ public final class SubscriberReports implements OtherSubscribers {
                                         leftMs + CALL_MS)
                                 .thenApply(report -> report(name, report));
                     })
-                    .exceptionally(failure -> SubscriberReport.unknown("server " + name + " did not answer in time")));
+                    .exceptionally(failure -> SubscriberReport.unknown("server " + name + " did not respond in time")));
         }
         return Futures.all(reports).thenApply(SubscriberReport::sum);
     }
@@ -163,14 +163,15 @@ public final class SubscriberReports implements OtherSubscribers {
                 ? SubscriberReport.lost(member.name())
                 : SubscriberReport.unknown(
                         "server " + member.name() + " is not connected, so its subscribers are unknown."
-                                + " Ask a member that reaches it, try again when no member has for --partition-grace,"
-                                + " or call Operator/ForgetMember if it is down for good");
+                                + " Ask a member that can reach it, or try again when it has been unreachable"
+                                + " for --partition-grace. If it is down permanently, call"
+                                + " Operator/ForgetMember");
     }
 
     /** The first reason why not all members list all changes; empty if they do. */
     private static String problem(String here, Answers<ConfirmChangesResult> others) {
         if (!others.failed().isEmpty()) {
-            return "server " + String.join(", ", others.failed()) + " did not answer in time";
+            return "server " + String.join(", ", others.failed()) + " did not respond in time";
         }
         return Stream.concat(Stream.of(here), others.values().stream().map(ConfirmChangesResult::getProblem))
                 .filter(text -> !text.isEmpty())
@@ -188,7 +189,8 @@ public final class SubscriberReports implements OtherSubscribers {
                         leftMs <= timeoutMs
                                 ? SubscriberReport.EMPTY
                                 : SubscriberReport.unknown("server " + member.name()
-                                        + " has just ended; its subscribers may not have connected again yet")));
+                                        + " has just stopped or crashed; its subscribers may not have"
+                                        + " reconnected yet")));
         return report;
     }
 

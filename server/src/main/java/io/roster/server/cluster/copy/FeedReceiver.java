@@ -144,10 +144,11 @@ final class FeedReceiver {
             digests.clear();
         } else if (digests.needsRepair(part, difference, loop.nowMs())) {
             log.error(
-                    "this server has other registrations of {} than {} itself; it copies all again",
+                    "the replica of the registrations of {} differs from the original on {}; replicating all of"
+                            + " them again",
                     link.member(),
                     link.member());
-            link.disconnect("its registrations are copied again");
+            link.disconnect("its registrations are being replicated again");
         }
     }
 }

@@ -153,7 +153,8 @@ public final class FeedServer {
                         joins.onJoin(member, from, null);
                     }
                 } else {
-                    refuse("another server is connected as " + member + " (expected: each address in one server)");
+                    refuse("another server is connected as " + member
+                            + ". Each server needs its own address in --cluster-members");
                 }
             });
         }
@@ -180,7 +181,7 @@ public final class FeedServer {
         private void refuse(String problem) {
             if (!problem.equals(lastRefusal)) {
                 lastRefusal = problem;
-                log.warn("the server at {} was refused on the cluster port: {}", from, problem);
+                log.warn("the server at {} was rejected on the cluster port: {}", from, problem);
                 joins.onJoin(member, from, problem);
             }
             stream.end(problem);
@@ -199,12 +200,12 @@ public final class FeedServer {
             if (!members.get().hasOther(request.getMember())) {
                 return request.getMember() + " is not another member of the cluster of "
                         + members.get().self()
-                        + " (expected: the same cluster-members on all servers)";
+                        + ". Add it with roster members add, or correct its --cluster-members";
             }
             String owner = request.getNodeName().isEmpty() ? null : nameOwner.apply(request.getNodeName());
             if (owner != null && !owner.equals(request.getMember())) {
-                return request.getMember() + " has the node-name " + request.getNodeName() + ", and so has " + owner
-                        + " (expected: another name for each server)";
+                return request.getMember() + " has the --node-name " + request.getNodeName() + ", which " + owner
+                        + " already uses. Give each server its own name";
             }
             if (request.getRouteCount() == 0 && (request.getPart() < 0 || request.getPart() >= feeds.size())) {
                 return "part " + request.getPart() + " (expected: 0 to " + (feeds.size() - 1) + ")";

@@ -158,7 +158,8 @@ final class Link {
     void start(FeedStart start) {
         String problem = start.getMember().equals(member.name())
                 ? ProtocolVersion.problem(start.getProtocolVersion(), start.getOldestVersion())
-                : "it is " + start.getMember() + " (expected: " + member + ")";
+                : "the server at " + member + " calls itself " + start.getMember() + ". Write each address the"
+                        + " same way in --cluster-members on all servers";
         if (problem != null) {
             disconnect(problem);
             return;
@@ -231,6 +232,7 @@ final class Link {
         // A member that is down can have another reason later, such as a certificate that has expired.
         if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
             // The servers of a new cluster start one after the other.
+            // Fixed text: it matches the errors of the operating system.
             boolean isLate = runs.mirror() == null && reason.matches("(?s).*(refused|resolve host).*");
             log.atLevel(isLate ? Level.INFO : Level.WARN).log("member {} is not connected: {}", member, reason);
         }

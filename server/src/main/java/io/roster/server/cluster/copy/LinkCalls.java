@@ -84,7 +84,7 @@ final class LinkCalls {
             return;
         }
         if (ping != null) {
-            ping.cancel("no answer");
+            ping.cancel("no response");
             transport.reconnect();
         }
         long sentMs = loop.nowMs();

@@ -169,7 +169,7 @@ final class LostClients {
 
     private void end(Mirror run, long sinceMs) {
         log.warn(
-                "member {} was lost or has restarted: removing {} of its clients, which have not connected again;"
+                "member {} was lost or has restarted: removing {} of its clients, which have not reconnected;"
                         + " instances with heartbeats stay until their timeouts",
                 member,
                 run.clients().all().size());

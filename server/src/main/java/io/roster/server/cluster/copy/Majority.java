@@ -26,12 +26,12 @@ public final class Majority {
         size = nowSize;
         if (wasConnected && !isConnected()) {
             log.warn(
-                    "only {} of {} servers are connected: until it is a majority, this server keeps the instances of the others"
-                            + " and refuses changes of durable data",
+                    "no quorum: only {} of {} servers are connected. Until more connect, this server rejects"
+                            + " changes to durable data, and keeps the last known instances of the others",
                     connected,
                     size);
         } else if (!wasConnected && isConnected()) {
-            log.info("{} of {} servers are connected, a majority", connected, size);
+            log.info("the cluster has a quorum: {} of {} servers are connected", connected, size);
         }
     }
 
@@ -43,15 +43,19 @@ public final class Majority {
     String problem() {
         return isConnected()
                 ? ""
-                : "only " + connected + " of " + size
-                        + " servers are connected: the instances of the others stay as they are,"
-                        + " and durable data cannot be changed";
+                : "no quorum: only " + connected + " of " + size
+                        + " servers are connected. Until more connect, durable data cannot be changed, and this"
+                        + " server keeps the last known instances of the others";
     }
 
     /** Any thread. */
     public static void warnIfEven(int size) {
         if (size % 2 == 0) {
-            log.warn("the cluster has {} members: it can lose no more of them than with {}", size, size - 1);
+            log.warn(
+                    "the cluster has {} members, but tolerates no more failures than a cluster of {}. Use an"
+                            + " odd number of members",
+                    size,
+                    size - 1);
         }
     }
 }

@@ -31,7 +31,7 @@ public record MemberAnswers(EventLoop loop, Supplier<Stream<Link>> links, HeldCo
             case HELD_RUN -> claims(() -> Stream.of(held.heldHere(question.getHeldRun())), slow);
             case CHECK_RESULT, SUBSCRIBERS_OF, OPERATOR_CALL, MEMBERS, BODY_NOT_SET ->
                 CompletableFuture.failedFuture(Status.UNIMPLEMENTED
-                        .withDescription("a question of a newer server; update this one")
+                        .withDescription("this server does not know the request of a newer member; upgrade this server")
                         .asRuntimeException());
         };
     }

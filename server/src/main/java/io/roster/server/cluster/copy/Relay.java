@@ -76,7 +76,7 @@ final class Relay implements MemberTransport.Receiver {
     void close() {
         loop.execute(() -> {
             if (next != null) {
-                next.cancel("the caller has ended the call");
+                next.cancel("the member has closed the replication stream");
                 next = null;
             }
         });

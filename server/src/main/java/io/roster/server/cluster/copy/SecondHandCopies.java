@@ -93,7 +93,7 @@ final class SecondHandCopies {
                 missing.runs().useSecondHand(best);
             } catch (IllegalArgumentException malformed) {
                 log.warn(
-                        "a copy of the registrations of {} cannot be read: {}",
+                        "a replica of the registrations of {} cannot be read: {}",
                         missing.member(),
                         malformed.getMessage());
             }

@@ -38,7 +38,7 @@ final class SettingsComparison {
     void warnIfChanged(FeedStart start, Beacon beacon) {
         List<String> names = differences(start, beacon);
         if (!names.isEmpty() && !names.equals(logged)) {
-            log.warn("member {} has other values of {}", member, String.join(", ", names));
+            log.warn("member {} has different values for these settings: {}", member, String.join(", ", names));
         }
         logged = names;
     }

@@ -196,7 +196,7 @@ public final class KnownMembers {
         if (!latest.isComplete() || reported.isEmpty()) {
             return "";
         }
-        String list = "its list is " + sorted(reported);
+        String list = "its --cluster-members lists " + sorted(reported);
         if (agreed.getRevision() > 0) {
             return reported.equals(Set.copyOf(agreed.getMembersList()))
                     ? ""

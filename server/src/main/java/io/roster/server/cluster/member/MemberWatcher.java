@@ -99,7 +99,7 @@ public final class MemberWatcher implements AutoCloseable {
         } catch (IOException | RuntimeException unusable) {
             if (!String.valueOf(unusable.getMessage()).equals(problem)) {
                 problem = String.valueOf(unusable.getMessage());
-                log.warn("the list of members stays as it was: {}", problem);
+                log.warn("the member list cannot be used, so the previous one stays in effect: {}", problem);
             }
         }
     }

@@ -148,7 +148,7 @@ final class CrashElection {
         if (own.lastIndex() < 0 || present() == null || lastForcedTerm.getAndSet(own.term()) == own.term()) {
             return;
         }
-        log.info("the Raft leader {} has ended; starting an election", group.leader());
+        log.info("the Raft leader {} has stopped or crashed; starting an election", group.leader());
         try {
             server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(RaftRpcRequestProto.newBuilder()

@@ -17,8 +17,7 @@ final class DamagedLogException extends IOException {
      * @param problem names the file
      */
     DamagedLogException(Path directory, String problem) {
-        super(problem + ". Restore a backup or, to go on with the changes before the damage, run: java -jar"
-                + " roster-server.jar recover --data-dir "
+        super(problem + ". Restore a backup, or keep the changes before the damage with: roster recover --data-dir "
                 + directory.toAbsolutePath().normalize().getParent());
         this.problem = problem;
     }

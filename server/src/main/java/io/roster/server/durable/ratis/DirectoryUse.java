@@ -81,7 +81,8 @@ final class DirectoryUse implements Closeable {
         }
         if (!text.equals(Integer.toString(VERSION))) {
             throw new IOException(file.getParent() + " has version " + text + " (expected: " + VERSION
-                    + "): another server has written it. If none has, delete " + file);
+                    + "): a different release of Roster wrote it. If no other release has used this directory,"
+                    + " delete " + file);
         }
     }
 

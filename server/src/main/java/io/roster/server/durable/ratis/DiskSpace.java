@@ -23,7 +23,8 @@ final class DiskSpace {
                     Files.isDirectory(directory)
                             ? "the disk of " + directory + " is full: " + free + " bytes are free (expected: at least "
                                     + needed + ")"
-                            : "the directory " + directory + " is missing (expected: it stays while the server runs)");
+                            : "the directory " + directory + " is missing: it was deleted or unmounted while"
+                                    + " the server was running");
         }
     }
 }

@@ -94,7 +94,7 @@ final class FollowerAppender extends LogAppenderBase {
             throw ownLog;
         } catch (IOException failure) {
             if (!isProbing) {
-                log.debug("{} gets no entries: {}", member(), failure.getMessage());
+                log.debug("cannot replicate the Raft log to {}: {}", member(), failure.getMessage());
             }
             isProbing = true;
             Thread.sleep(RETRY_MS);

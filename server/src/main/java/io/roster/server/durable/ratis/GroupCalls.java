@@ -81,7 +81,7 @@ final class GroupCalls implements LogPeers.Handler {
                                 .setLogId("")
                                 .setVersion(FormatVersions.KNOWN.newest()))
                         .build())
-                : CompletableFuture.failedFuture(new IOException("the durable log is being opened"));
+                : CompletableFuture.failedFuture(new IOException("the Raft log is being opened"));
     }
 
     @Override
@@ -163,7 +163,7 @@ final class GroupCalls implements LogPeers.Handler {
         RaftPeerId receiver = RaftPeerId.valueOf(header.getReplyId());
         if (!receiver.equals(server.getId())) {
             throw new IOException(
-                    "this server has no copy " + receiver + " of the log (expected: " + server.getId() + ")");
+                    "this server has no replica " + receiver + " of the Raft log (expected: " + server.getId() + ")");
         }
         identity.check(call, !group.hasLog() || group.hasCopy(RaftPeerId.valueOf(header.getRequestorId())));
     }

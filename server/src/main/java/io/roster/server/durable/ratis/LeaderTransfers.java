@@ -42,7 +42,7 @@ record LeaderTransfers(LogPeers peers, LogGroup group) {
     private CompletableFuture<String> askLeader(String next) {
         String leader = group.leader();
         if (leader == null) {
-            return CompletableFuture.completedFuture("no server leads the durable log now");
+            return CompletableFuture.completedFuture("there is no Raft leader at the moment");
         }
         if (leader.equals(peers.self())) {
             return handOverTo(next);

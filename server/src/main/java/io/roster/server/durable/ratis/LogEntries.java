@@ -101,15 +101,14 @@ final class LogEntries {
      * @throws IOException if it cannot be read
      */
     static CompletableFuture<Void> apply(CommandLog.Applier applier, long index, ByteString entry) throws IOException {
-        List<byte[]> commands = commands("entry " + index + " of the durable log", entry.newCodedInput());
+        List<byte[]> commands = commands("entry " + index + " of the Raft log", entry.newCodedInput());
         CompletableFuture<?>[] visible = new CompletableFuture<?>[commands.size()];
         for (int i = 0; i < visible.length; i++) {
             try {
                 visible[i] = applier.apply(index, commands.get(i));
             } catch (RuntimeException malformed) {
                 throw new IOException(
-                        "entry " + index + " of the durable log cannot be applied: " + malformed.getMessage(),
-                        malformed);
+                        "entry " + index + " of the Raft log cannot be applied: " + malformed.getMessage(), malformed);
             }
         }
         return CompletableFuture.allOf(visible);

@@ -83,10 +83,10 @@ final class LogGroup {
             try {
                 statuses.put(call.getKey(), call.getValue().get().getStatus());
             } catch (ExecutionException noAnswer) {
-                log.debug("{} has not answered: {}", call.getKey(), noAnswer.getMessage());
+                log.debug("{} did not respond: {}", call.getKey(), noAnswer.getMessage());
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while opening the durable log", interruption);
+                throw new IOException("interrupted while opening the Raft log", interruption);
             }
         }
         return statuses;
@@ -168,8 +168,8 @@ final class LogGroup {
             return null;
         }
         return present.size() >= members
-                ? "the servers are still joining the durable log"
-                : "only " + present.size() + " of " + members + " servers have joined the durable log";
+                ? "the servers are still joining the Raft log"
+                : "only " + present.size() + " of " + members + " servers have joined the Raft log";
     }
 
     /** Whether the members of a new log may still be joining it. */
@@ -287,7 +287,7 @@ final class LogGroup {
      */
     CompletableFuture<String> transferLead(String member, long timeoutMs) {
         if (!info().isLeaderReady()) {
-            return CompletableFuture.completedFuture(peers.self() + " does not lead the durable log");
+            return CompletableFuture.completedFuture(peers.self() + " is not the Raft leader");
         }
         RaftPeer next = present().voters().stream()
                 .filter(peer -> peer.getAddress().equals(member))
@@ -295,7 +295,7 @@ final class LogGroup {
                 .orElse(null);
         if (next == null) {
             return CompletableFuture.completedFuture((member.isEmpty() ? "a member without a name" : member)
-                    + " cannot lead the durable log (expected: one of "
+                    + " cannot become the Raft leader (expected: one of "
                     + addresses(present().voters()) + ")");
         }
         if (next.getId().equals(self)) {
@@ -320,10 +320,10 @@ final class LogGroup {
                 String problem = Threads.await(
                         transferLead(peer.getAddress(), HAND_OVER_TIMEOUT_MS), HAND_OVER_TIMEOUT_MS, "handing over");
                 if (!problem.isEmpty()) {
-                    log.debug("{} does not lead the durable log: {}", peer.getAddress(), problem);
+                    log.debug("{} is not the Raft leader: {}", peer.getAddress(), problem);
                 }
             } catch (IOException notReady) {
-                log.debug("{} does not lead the durable log: {}", peer.getAddress(), notReady.getMessage());
+                log.debug("{} is not the Raft leader: {}", peer.getAddress(), notReady.getMessage());
             }
         }
     }

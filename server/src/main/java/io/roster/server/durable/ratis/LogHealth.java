@@ -57,7 +57,7 @@ final class LogHealth {
         long notLeadingMs = TimeUnit.NANOSECONDS.toMillis(nowNs.getAsLong() - ledNs);
         return silentMs < SILENCE_MS
                 ? ""
-                : "no leader of the durable log has reached this server for "
+                : "this server has not heard from a Raft leader for "
                         + TimeUnit.MILLISECONDS.toSeconds(Math.min(silentMs, notLeadingMs)) + " s";
     }
 

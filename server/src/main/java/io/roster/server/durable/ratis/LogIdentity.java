@@ -72,7 +72,7 @@ final class LogIdentity implements LogPeers {
             return;
         }
         String refusal = "a server with " + name(other) + " has called " + peers.self() + " with " + name(id)
-                + " (expected: the same log on all members)";
+                + ". All members must have the same Raft log";
         if (!refusal.equals(lastRefusal)) {
             lastRefusal = refusal;
             log.warn("{}", refusal);
@@ -81,7 +81,7 @@ final class LogIdentity implements LogPeers {
     }
 
     private static String name(String id) {
-        return id.isEmpty() ? "a durable log without an id" : "the durable log " + id;
+        return id.isEmpty() ? "a Raft log without an id" : "the Raft log " + id;
     }
 
     /**
@@ -98,9 +98,9 @@ final class LogIdentity implements LogPeers {
             }
         });
         if (owners.size() > 1) {
-            throw new IOException(
-                    String.join(", but ", owners.values())
-                            + " (expected: the same log on all members). Start all but one of them with empty data directories");
+            throw new IOException(String.join(", but ", owners.values())
+                    + ". All members must have the same Raft log: choose the one whose data you want to"
+                    + " keep, and start the others with empty data directories");
         }
         return owners.isEmpty() ? "" : owners.keySet().iterator().next();
     }
@@ -116,7 +116,7 @@ final class LogIdentity implements LogPeers {
         use.setLogId(next);
         id = next;
         peers.onLogId(next);
-        log.info("the durable log in {} has the id {} now", use.directory(), next);
+        log.info("the Raft log in {} has the id {} now", use.directory(), next);
     }
 
     /**
@@ -153,8 +153,8 @@ final class LogIdentity implements LogPeers {
     private String difference(String member, LogStatus other) {
         return "data-dir: " + use.directory().toAbsolutePath() + " has " + name(id) + ", but " + member + " has "
                 + name(other.getLogId()) + " in " + other.getDirectory()
-                + " (expected: the same log on all members). To join them, start this server with an empty data"
-                + " directory; to keep its data, correct cluster-members";
+                + ". All members must have the same Raft log. To join the others, start this server with an empty data"
+                + " directory; to keep its data, correct --cluster-members";
     }
 
     /** Fails if the other members had another log at the last comparison. */
@@ -201,7 +201,7 @@ final class LogIdentity implements LogPeers {
         try {
             compare(group);
         } catch (IOException failure) {
-            log.warn("the durable log could not be compared with those of the other members", failure);
+            log.warn("the Raft log could not be compared with those of the other members", failure);
         }
         if (!difference.equals(before) && !difference.isEmpty()) {
             log.error("{}", difference);

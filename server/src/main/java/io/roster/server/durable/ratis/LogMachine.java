@@ -204,7 +204,7 @@ final class LogMachine extends BaseStateMachine {
     /** After a failed write, Ratis writes nothing more and answers no request. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        fail(new IOException("the disk refused a write: " + cause.getMessage(), cause));
+        fail(new IOException("a write to the disk failed: " + cause.getMessage(), cause));
     }
 
     private void fail(IOException reason) {

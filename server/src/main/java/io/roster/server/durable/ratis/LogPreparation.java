@@ -46,7 +46,10 @@ final class LogPreparation {
             if (doubt != null && isWritableElsewhere(peers, use.logId())) {
                 setAside(directory, doubt);
             } else if (doubt != null) {
-                log.warn("{}; start all other members, so that the one with the newest data leads", doubt);
+                log.warn(
+                        "{}; start all other members, so that the one with the newest data becomes the"
+                                + " Raft leader",
+                        doubt);
             }
         } catch (DamagedLogException damage) {
             if (!isWritableElsewhere(peers, use.logId())) {
@@ -77,7 +80,7 @@ final class LogPreparation {
                             && (logId.isEmpty() || status.getLogId().isEmpty() || logId.equals(status.getLogId())))) {
                 return true;
             }
-            Threads.sleep(JOIN_RETRY_MS, "opening the durable log");
+            Threads.sleep(JOIN_RETRY_MS, "opening the Raft log");
         }
         return false;
     }
@@ -111,11 +114,12 @@ final class LogPreparation {
             }
             long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             if (waitedMs > (isComplete ? CREATE_TIMEOUT_MS : JOIN_TIMEOUT_MS)) {
-                throw new CommandLog.UnreachableException("the first durable change needs all members of the cluster; "
+                throw new CommandLog.UnreachableException("the first change to durable data needs all members"
+                        + " of the cluster, but "
                         + (isComplete ? "the first one" : missing.isEmpty() ? "one" : String.join(", ", missing))
-                        + " does not answer");
+                        + " does not respond");
             }
-            Threads.sleep(JOIN_RETRY_MS, "opening the durable log");
+            Threads.sleep(JOIN_RETRY_MS, "opening the Raft log");
         }
     }
 }

@@ -98,7 +98,7 @@ final class OtherCopies {
                         && !statuses.keySet().containsAll(peers.others());
                 i++) {
             ask();
-            Threads.sleep(ATTEMPT_MS, "opening the durable log");
+            Threads.sleep(ATTEMPT_MS, "opening the Raft log");
         }
     }
 
@@ -130,8 +130,9 @@ final class OtherCopies {
                 differing.remove(member);
             } else if (isSame != null && differing.add(member)) {
                 log.error(
-                        "after entry {} of the durable log, the data of this server differs from that of {}. Stop the server"
-                                + " that differs from most others, remove its directory durable, and start it again",
+                        "after entry {} of the Raft log, the data of this server differs from that of {}. Stop the server"
+                                + " that differs from most others, move the directory \"durable\" out of its"
+                                + " data directory, and start it again",
                         status.getDigestAt(),
                         member);
             }
@@ -175,9 +176,9 @@ final class OtherCopies {
         for (String member : peers.others()) {
             LogStatus status = statuses.get(member);
             if (status != null && status.getVersion() < version) {
-                return member + " cannot apply this change: update that server first";
+                return member + " cannot apply this change: upgrade that server first";
             } else if (status == null && common < version) {
-                return member + " has not said whether it can apply this change: start that server first";
+                return member + " is not connected, and may be too old to apply this change: start that server first";
             }
         }
         return null;

@@ -44,7 +44,7 @@ record Promotion(RaftServer.Division division, RaftPeerId self) {
      */
     AppendEntriesRequestProto receivable(AppendEntriesRequestProto request) throws IOException {
         if (needsRestart()) {
-            throw new IOException("the log is opened again, because this copy counts for the majority now");
+            throw new IOException("reopening the Raft log, because this member is now a voter");
         }
         List<LogEntryProto> entries = request.getEntriesList();
         int promotion = IntStream.range(0, entries.size())

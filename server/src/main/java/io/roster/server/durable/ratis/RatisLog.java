@@ -267,9 +267,10 @@ public final class RatisLog implements CommandLog {
                 throw failure;
             }
             if (!info.isAlive() || System.nanoTime() > deadline) {
-                throw new IOException("the durable log in " + directory + " could not be opened; see the log");
+                throw new IOException(
+                        "the Raft log in " + directory + " could not be opened; the server's log has the error");
             }
-            Threads.sleep(POLL_MS, "opening the durable log");
+            Threads.sleep(POLL_MS, "opening the Raft log");
         }
     }
 
@@ -296,12 +297,12 @@ public final class RatisLog implements CommandLog {
             }
             if (isLate && !isCatchingUp() && !(needsLeader && isUsable())) {
                 if (hadLog) {
-                    log.warn("the durable data may be old: no majority of the servers that have it is connected");
+                    log.warn("the durable data may be stale: the members that have it do not form a quorum");
                     return;
                 }
-                throw new UnreachableException("this server could not join the durable log of the others");
+                throw new UnreachableException("this server could not join the Raft log of the other members");
             }
-            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the durable log");
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
         }
         use.join();
         // A server that was alone leads its log at once. The others may have another one.
@@ -311,7 +312,7 @@ public final class RatisLog implements CommandLog {
             if (isComplete || System.nanoTime() - deadline > 0) {
                 return;
             }
-            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the durable log");
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
         }
     }
 
@@ -345,7 +346,7 @@ public final class RatisLog implements CommandLog {
             copies.compare(peers::isForeign);
             takeSnapshotIfLong();
         } catch (RuntimeException failure) {
-            log.error("the group of the durable log could not be checked", failure);
+            log.error("the members of the Raft log could not be checked", failure);
         }
     }
 
@@ -408,7 +409,7 @@ public final class RatisLog implements CommandLog {
         }
         String leader = group.leader();
         if (leader != null && !leader.equals(peers.self()) && !peers.others().contains(leader)) {
-            return "the durable log is led by " + leader + " (expected: a member of the cluster)";
+            return "the Raft leader " + leader + " is not a member of this cluster";
         }
         String shortage = info.isLeaderReady() ? group.shortage() : null;
         return shortage == null ? health.problem() : shortage;
@@ -469,7 +470,7 @@ public final class RatisLog implements CommandLog {
     public void close() throws IOException {
         group.handOver();
         peers.answerWith(null);
-        writes.fail(new IOException("the log was closed"));
+        writes.fail(new IOException("the Raft log was closed"));
         if (threads != null) {
             threads.shutdownNow();
         }

@@ -181,7 +181,7 @@ final class Reconfiguration {
                 .whenComplete((done, failure) -> {
                     isChanging.set(false);
                     if (failure != null) {
-                        log.debug("the group of the durable log was not changed: {}", failure.toString());
+                        log.debug("the members of the Raft log were not changed: {}", failure.toString());
                     }
                 });
     }
@@ -240,7 +240,7 @@ final class Reconfiguration {
                     .thenAccept(reply -> {
                         if (reply.isSuccess()) {
                             log.info(
-                                    "the durable log is on {}; {} count for the majority",
+                                    "the Raft log is replicated on {} (voters: {})",
                                     next.all().stream().map(this::name).sorted().toList(),
                                     voters.size());
                         }

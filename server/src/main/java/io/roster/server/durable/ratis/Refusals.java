@@ -19,15 +19,16 @@ final class Refusals {
 
     static String text(@Nullable Throwable refusal) {
         if (refusal instanceof NotLeaderException) {
-            return "no server leads the durable log (expected: more than half of the servers are connected)";
+            return "there is no Raft leader. Electing one needs a quorum: more than half of the servers must be"
+                    + " connected";
         } else if (refusal instanceof LeaderNotReadyException || refusal instanceof LeaderSteppingDownException) {
-            return "another server is taking the lead of the durable log";
+            return "the Raft leader is changing";
         } else if (refusal instanceof TransferLeadershipException) {
-            return "the server has not taken the lead in time (expected: it is connected and has all changes)";
+            return "the server did not become the Raft leader in time. Check that it is connected and has caught up";
         } else if (refusal instanceof ServerNotReadyException) {
-            return "the durable log is not open at the moment";
+            return "the Raft log is not open at the moment";
         }
-        log.warn("the durable log has refused a request: {}", String.valueOf(refusal));
-        return "the durable log has refused it; see the log of its leader";
+        log.warn("the Raft log rejected a request: {}", String.valueOf(refusal));
+        return "the Raft log rejected the request; the leader's server log has the reason";
     }
 }

@@ -244,7 +244,7 @@ final class Writes {
                 next,
                 noAnswer == null
                         ? answer
-                        : result(Outcome.OUTCOME_NOT_LEADER, leader + " has not answered").toBuilder()
+                        : result(Outcome.OUTCOME_NOT_LEADER, leader + " did not respond").toBuilder()
                                 .setUncertain(true)
                                 .build()));
     }

@@ -225,7 +225,8 @@ public final class ChangeJournal implements LogListener {
         losses++;
         forgetPast();
         log.warn(
-                "{}: the mirror drops {} pending changes, and copies missing and older data from the source registry; see roster migrate held",
+                "{}: the migration drops its pending changes ({}), and copies missing and older data from the"
+                        + " source registry; see roster migrate held",
                 reason,
                 count - pending.size());
     }

@@ -72,7 +72,8 @@ final class PendingChanges {
         if (!of(subject).containsKey(change.getPart())) {
             if (size == MAX_CHANGES) {
                 log.warn(
-                        "{} changes wait for the source registry; that of {}/{}/{} will not reach it",
+                        "{} changes are waiting for the source registry, which is the limit; the change of"
+                                + " {}/{}/{} will not be sent",
                         size,
                         subject.getNamespace(),
                         subject.getGroup(),

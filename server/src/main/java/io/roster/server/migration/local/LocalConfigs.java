@@ -76,7 +76,8 @@ public final class LocalConfigs {
                     rule,
                     version.change());
         } catch (IOException unreadable) {
-            throw RegistryException.unavailable("its content here cannot be read: " + PrivateFiles.problem(unreadable));
+            throw RegistryException.unavailable(
+                    "its content in Roster cannot be read: " + PrivateFiles.problem(unreadable));
         }
     }
 

@@ -48,6 +48,6 @@ public final class ReplicaOwners {
     public synchronized void close() {
         all.stream()
                 .filter(client -> client.usage() != null)
-                .forEach(client -> manager.close(client, CloseReason.GRACEFUL, "the move is finished"));
+                .forEach(client -> manager.close(client, CloseReason.GRACEFUL, "the migration is finished"));
     }
 }

@@ -35,7 +35,7 @@ public record SealedValueChecker(LocalConfigs localConfigs, ConfigKey key, Strin
      */
     public void checkCopyHere(Version value, @Nullable Version here) {
         if (!sealsAllOf(value, here)) {
-            throw rejection("the source's version lacks values that are sealed here");
+            throw rejection("the source's version lacks values that are sealed in Roster");
         }
         localConfigs.checkSecretsReadable(key, value);
     }
@@ -59,7 +59,7 @@ public record SealedValueChecker(LocalConfigs localConfigs, ConfigKey key, Strin
                 && !history()
                         .takeWhile(each -> !each.content().equals(there.content()))
                         .allMatch(each -> sealsAllOf(there, each))) {
-            throw rejection("the write log would get the plain text of values that were sealed here");
+            throw rejection("the write log would get the plain text of values that were sealed in Roster");
         }
     }
 
@@ -121,6 +121,6 @@ public record SealedValueChecker(LocalConfigs localConfigs, ConfigKey key, Strin
     }
 
     private static RegistryException rejection(String reason) {
-        return RegistryException.precondition(reason + "; change each side yourself");
+        return RegistryException.precondition(reason + "; change it in each registry yourself");
     }
 }

@@ -120,7 +120,7 @@ final class NacosClients implements ClientReader {
         for (String server : servers()) {
             JsonNode connections = http.at(server).get(path("core/loader/current"));
             if (!connections.isObject()) {
-                throw RegistryException.precondition("the answer about connections has no list");
+                throw RegistryException.precondition("the response about connections has no list");
             }
             for (JsonNode connection : connections) {
                 JsonNode meta = connection.path("metaInfo");
@@ -355,16 +355,19 @@ final class NacosClients implements ClientReader {
     public List<String> notes() {
         List<String> notes = new ArrayList<>(List.of(
                 configs.hasGray()
-                        ? "it cannot list gray versions for tags, so only those for addresses are copied"
+                        ? "it cannot list gray versions that select clients by tag, so only those that select"
+                                + " by IP address are copied"
                         : "it fails to read its gray versions, so none is copied"));
         if (http.api() == 1) {
-            notes.add("it cannot list or send its clients; they follow a DNS name or an address server");
-            notes.add("it cannot refuse an outdated publication; change each configuration on one side only");
+            notes.add("it cannot list or redirect its clients; to cut them over, change their DNS name or"
+                    + " address server");
+            notes.add("it cannot detect concurrent changes to a configuration, so edit each one in only one registry");
         } else {
-            notes.add("copies last 2 to 3 minutes without the mirror; nacos.naming.client.expired.time raises that");
+            notes.add("if Roster is down, Nacos keeps the replicas of Roster's instances for 2 to 3 minutes;"
+                    + " for longer, raise nacos.naming.client.expired.time in Nacos");
         }
         if (http.isBefore(2, 1, 0)) {
-            notes.add("it cannot store the key of an encrypted configuration, so none is copied there");
+            notes.add("it cannot store the key of an encrypted configuration, so these are not copied to Nacos");
         }
         if (http.api() == 2 && !listsRegistrations()) {
             notes.add("it does not say which client has registered an instance, so they are matched by IP address");
@@ -373,8 +376,8 @@ final class NacosClients implements ClientReader {
             notes.add(namespaces.problem());
         }
         if (http.api() == 3) {
-            notes.add(
-                    "it does not list a namespace that was never created and has only services; create it on either side");
+            notes.add("it does not list a namespace that was never created and has only services; create it in"
+                    + " either registry");
         }
         if (http.api() == 3 && http.isBefore(3, 1, 0)) {
             notes.add(

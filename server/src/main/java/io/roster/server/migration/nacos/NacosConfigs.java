@@ -201,8 +201,8 @@ final class NacosConfigs implements ConfigReader {
                         .distinct()
                         .count()
                 > 1) {
-            throw RegistryException.aborted("Nacos has different contents under the tenant public and the empty tenant"
-                    + " (expected: equal ones, or only one)");
+            throw RegistryException.aborted("Nacos has it with different content under the tenant public and"
+                    + " the empty tenant. Make the two equal, or delete one");
         }
         if (hasTwoDefaultTenants() && all.containsKey(new Row(key, PUBLIC))) {
             homes.put(key, List.copyOf(all.keySet()));
@@ -316,7 +316,7 @@ final class NacosConfigs implements ConfigReader {
     void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced) throws IOException {
         if (version != null && !version.attributes().encryptedDataKey().isEmpty() && http.isBefore(2, 1, 0)) {
             throw RegistryException.precondition(
-                    "Nacos cannot store the key of an encrypted content before version 2.1");
+                    "Nacos cannot store the key of an encrypted configuration before version 2.1");
         }
         // Nacos has no condition for creating, deleting or gray versions, and version 1 has none at all.
         Map<Row, Map<String, Version>> present = readRows(key);
@@ -366,7 +366,8 @@ final class NacosConfigs implements ConfigReader {
         links.link(row.key().namespace()).call("ConfigPublishRequest", request);
         // With its embedded database, 2.1 reports success also if the condition has failed.
         if (!served(readRow(row).get(gray)).equals(served(version))) {
-            throw RegistryException.aborted("Nacos has accepted the publication, but has another content or key");
+            throw RegistryException.aborted(
+                    "Nacos accepted the change, but returns different content or a" + " different key");
         }
     }
 

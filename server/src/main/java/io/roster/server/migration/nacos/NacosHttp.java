@@ -74,9 +74,9 @@ final class NacosHttp {
             }
         }
         if (state == null || !state.has("version")) {
-            throw RegistryException.precondition(
-                    server
-                            + " does not answer like Nacos (expected: its main port, and its context path if that is not /nacos)");
+            throw RegistryException.precondition(server
+                    + " does not respond like Nacos. Check that the address has the main port, and the"
+                    + " context path if that is not /nacos");
         }
         if (api == 2
                 && (state.path("version").asText().startsWith("1.")
@@ -203,7 +203,7 @@ final class NacosHttp {
     /** Another answer must not look like an empty list. */
     static JsonNode list(JsonNode answer, String path) {
         if (!answer.isArray()) {
-            throw RegistryException.precondition("the answer to " + path + " has no list");
+            throw RegistryException.precondition("the response to " + path + " has no list");
         }
         return answer;
     }
@@ -257,7 +257,7 @@ final class NacosHttp {
                 byte[] body = in == null ? new byte[0] : in.readNBytes(SourceAddress.MAX_BYTES + 1);
                 if (body.length > SourceAddress.MAX_BYTES) {
                     throw RegistryException.exhausted(
-                            "the answer to " + path + " has more than " + SourceAddress.MAX_BYTES + " bytes");
+                            "the response to " + path + " has more than " + SourceAddress.MAX_BYTES + " bytes");
                 }
                 return data(status, parse(new String(body, StandardCharsets.UTF_8)));
             }
@@ -275,7 +275,7 @@ final class NacosHttp {
         String text = answer.isObject()
                 ? (text(answer, "message") + ' ' + text(answer, "data")).strip()
                 : answer.asText().strip();
-        String problem = "Nacos answers " + (status == 200 ? code : status) + ": " + Text.shown(text);
+        String problem = "Nacos responded with " + (status == 200 ? code : status) + ": " + Text.shown(text);
         if (status < 0 || (status >= 502 && status <= 504)) {
             throw new IOException(problem);
         }

@@ -105,10 +105,10 @@ final class NacosLink implements StreamObserver<Payload>, AutoCloseable {
             answer = exchange(type, request);
         }
         if (answer.path("errorCode").asInt() == UNREGISTERED) {
-            end = "it has forgotten the connection";
+            end = "it no longer knows the connection";
             throw new IOException(name + ": " + end);
         } else if (answer.path("resultCode").asInt() != 200) {
-            throw RegistryException.precondition("Nacos answers "
+            throw RegistryException.precondition("Nacos responded with "
                     + answer.path("errorCode").asInt() + ": " + Text.shown(NacosHttp.text(answer, "message")));
         }
         return answer;

@@ -70,7 +70,7 @@ final class NacosLogin {
         if (last != null) {
             throw RegistryException.of(
                     RegistryException.Code.PERMISSION_DENIED,
-                    "the login of " + user + " has failed (expected: its user and password): " + last.text());
+                    "the login of " + user + " has failed (check --source-user and the password): " + last.text());
         }
     }
 
@@ -83,7 +83,7 @@ final class NacosLogin {
         try {
             JsonNode answer = request.send();
             if (!text(answer, "accessToken").matches("[!-~]+")) {
-                throw RegistryException.precondition("its answer has no token");
+                throw RegistryException.precondition("its response has no token");
             }
             token = text(answer, "accessToken");
             validS = answer.path("tokenTtl").asLong(60);

@@ -160,7 +160,7 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
         }
         JsonNode own = answer.has("service") ? answer.path("service") : answer;
         if (!own.has("protectThreshold")) {
-            throw RegistryException.precondition("the answer about the service has no settings");
+            throw RegistryException.precondition("the response about the service has no settings");
         }
         Map<String, ClusterSettings> clusters = new HashMap<>();
         List<Instance> instances = new ArrayList<>();
@@ -339,7 +339,8 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                 .mapToInt(each -> each.getKey().length() + each.getValue().length())
                 .sum();
         if (http.api() > 1 && length + ADDED_LENGTH > MAX_METADATA_LENGTH) {
-            return "with the mark of a copy, the metadata of an instance is longer than the default limit of Nacos";
+            return "with the key roster.copy that marks a replica, the metadata of an instance exceeds the"
+                    + " default limit of Nacos";
         }
         return http.api() > 1 && CHINESE.matcher(service.name()).find()
                 ? "Nacos allows no Chinese characters in the name"

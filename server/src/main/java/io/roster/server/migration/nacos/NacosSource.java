@@ -162,7 +162,7 @@ public final class NacosSource extends NacosRequests {
         try {
             link(namespace).call(type, request);
         } catch (RegistryException tooMany) {
-            log.debug("new names of {} must be asked for: {}", namespace, tooMany.text());
+            log.debug("Nacos does not push the new names in {}, so they are polled: {}", namespace, tooMany.text());
         }
     }
 

@@ -81,7 +81,7 @@ final class NacosUsage {
             // Nacos spells it so.
             JsonNode keys = answer.path(http.of("lisentersGroupkeyStatus", "listenersStatus"));
             if (!keys.isObject()) {
-                throw RegistryException.precondition("the answer has no list");
+                throw RegistryException.precondition("the response has no list");
             }
             keys.fieldNames().forEachRemaining(this::addGroupKey);
         }));
@@ -140,7 +140,7 @@ final class NacosUsage {
                     .toList();
             Futures.all(readers).get(TIMEOUT_S, TimeUnit.SECONDS);
         } catch (TimeoutException late) {
-            addUnknown("Nacos has not answered for all clients within " + TIMEOUT_S + " s");
+            addUnknown("Nacos did not respond for all clients within " + TIMEOUT_S + " s");
         } catch (ExecutionException failure) {
             throw new IOException("stopped while reading what clients use", failure);
         } catch (InterruptedException interruption) {

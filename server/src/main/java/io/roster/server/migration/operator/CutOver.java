@@ -117,11 +117,11 @@ public final class CutOver {
         MoveStatus status = reader.read();
         Source source = runner.get().source();
         if (status.getState() != State.STATE_RUNNING) {
-            throw RegistryException.precondition("no mirror runs (expected: roster migrate start)");
+            throw RegistryException.precondition("no migration is running. Start one with roster migrate start");
         } else if (status.getReadOnly()) {
             throw RegistryException.precondition(Source.READ_ONLY);
         } else if (source == null) {
-            throw RegistryException.unavailable("this server does not reach the source"
+            throw RegistryException.unavailable("this server cannot reach the source registry"
                     + (status.getProblem().isEmpty() ? "" : ": " + status.getProblem()));
         }
         return source;

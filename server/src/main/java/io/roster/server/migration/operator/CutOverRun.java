@@ -113,7 +113,7 @@ final class CutOverRun {
                 send(all.subList(from, Math.min(all.size(), from + size)), target, usual);
             }
         } catch (IOException | RuntimeException failure) {
-            log.warn("no further clients are sent: {}", failure.getMessage());
+            log.warn("the cut-over has stopped: {}", failure.getMessage());
             Sentences.set(Sentences.of(failure).shown(), progress::setProblem, progress::setCodedProblem);
         }
         shared.change(plan -> {
@@ -144,7 +144,8 @@ final class CutOverRun {
         List<Remote> clients = source.reader().clients().all();
         if (clients == null) {
             throw RegistryException.precondition(source.reader().product()
-                    + " cannot send its clients (expected: a change of their DNS name or address server)");
+                    + " cannot redirect its clients. Run roster migrate clients --expect MINUTES, and then"
+                    + " change their DNS name or address server");
         }
         List<Movable> all = new ArrayList<>();
         long reportedMs = registry.nowMs();
@@ -216,7 +217,7 @@ final class CutOverRun {
         before.forEach((place, instance) -> {
             if (instance.isEnabled() && registry.snapshot(place.service()).find(place.key()) == null) {
                 throw RegistryException.precondition(
-                        "instance " + place.address() + " of " + place.service() + " is not mirrored");
+                        "instance " + place.address() + " of " + place.service() + " has not been replicated yet");
             }
         });
         long untilMs = members.wallClockMs() + BRIDGE_MS;
@@ -274,7 +275,7 @@ final class CutOverRun {
         while (!shared.ask(MoveQuestion.newBuilder()).stream()
                 .allMatch(answer -> !answer.getIsWorking() || answer.getBridgedVersion() >= plan.getVersion())) {
             if (registry.nowMs() - startMs > ARRIVAL_MS) {
-                throw RegistryException.unavailable("the mirror does not follow the source now");
+                throw RegistryException.unavailable("synchronization with the source registry is interrupted");
             }
             pause(POLL_MS / 10);
         }
@@ -307,15 +308,15 @@ final class CutOverRun {
             }
             long refused = refusals() - refusalsBefore;
             if (refused > 2 * usualRefusals * (1 + waitedMs / REFUSALS_MS)) {
-                throw RegistryException.aborted("Roster has refused " + refused
-                        + " calls since the last clients were asked; the page Audit names them");
+                throw RegistryException.aborted("Roster has rejected calls since the last clients were redirected ("
+                        + refused + " in all); see the audit log");
             } else if (open.isEmpty()) {
                 return arrived;
             } else if (waitedMs >= ARRIVAL_MS) {
                 Place first = open.iterator().next();
                 throw RegistryException.aborted(
-                        "lists would shrink: " + open.size() + " instances are registered on neither side, such as "
-                                + first.address() + " of " + first.service());
+                        "consumers would lose instances that are registered in neither registry (" + open.size()
+                                + " in all), such as " + first.address() + " of " + first.service());
             }
             pause(POLL_MS);
         }
@@ -396,6 +397,6 @@ final class CutOverRun {
     }
 
     private static void pause(long ms) throws IOException {
-        Threads.sleep(ms, "sending clients");
+        Threads.sleep(ms, "redirecting clients");
     }
 }

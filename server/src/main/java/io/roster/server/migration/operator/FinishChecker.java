@@ -35,8 +35,8 @@ public final class FinishChecker {
      * @param synchronizer null if that of this server has not started
      */
     void check(MoveStatus status, @Nullable Synchronizer synchronizer) {
-        checkKnown("the number of clients there", status.getClientsThereUnknown());
-        checkKnown("the number of clients here", status.getClientsHereUnknown());
+        checkKnown("the number of clients in the source registry", status.getClientsThereUnknown());
+        checkKnown("the number of clients in Roster", status.getClientsHereUnknown());
         Source source = synchronizer == null ? null : synchronizer.source();
         boolean isOnBothSides = status.getClientsThere() > 0 && status.getClientsHere() > 0;
         List<UnservedFeature> staying = isOnBothSides && source != null ? unserved(source) : List.of();
@@ -55,14 +55,16 @@ public final class FinishChecker {
                 key -> synchronizer.has(key.namespace())
                         && localConfigs.versions(localConfigs.find(key)).isEmpty(),
                 service -> synchronizer.has(service.namespace()) && !registry.exists(service));
-        checkKnown("what the clients there use", missing.unknown());
+        checkKnown("what the clients of the source registry use", missing.unknown());
         missing.configs().forEach(synchronizer::onConfig);
         missing.services().forEach(synchronizer::onService);
         Stream.concat(missing.configs().stream(), missing.services().stream())
                 .findAny()
                 .ifPresent(name -> {
-                    throw RegistryException.precondition("clients there use " + Text.shown(name.toString())
-                            + ", which has not been copied yet (expected: no difference, or force)");
+                    throw RegistryException.precondition(
+                            "clients of the source registry use " + Text.shown(name.toString())
+                                    + ", which has not been copied yet. Try again in a moment, or finish anyway"
+                                    + " with --force");
                 });
         // Last, because force skips all other checks.
         if (!staying.isEmpty()) {
@@ -86,7 +88,7 @@ public final class FinishChecker {
     private static void checkKnown(String what, String whyUnknown) {
         if (!whyUnknown.isEmpty()) {
             throw RegistryException.precondition(
-                    what + " is unknown: " + whyUnknown + " (expected: force, after you have checked it yourself)");
+                    what + " is unknown: " + whyUnknown + ". Check it yourself, and then finish with --force");
         }
     }
 }

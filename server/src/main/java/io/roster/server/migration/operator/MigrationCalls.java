@@ -57,6 +57,7 @@ public final class MigrationCalls {
                 MoveGrpc.getEnableWritesMethod(),
                 writeEnabling::enable,
                 request -> !request.getDryRun(),
+                // Fixed text: stored audit records have it.
                 response -> "the move");
         add(MoveGrpc.getGetMoveMethod(), request -> operations.status());
         add(
@@ -95,6 +96,7 @@ public final class MigrationCalls {
                     access.auditOperation(
                             caller,
                             action,
+                            // Fixed text: stored audit records have it.
                             failure == null ? subject.apply(response) : "the move",
                             failure == null
                                     ? "OK"

@@ -96,7 +96,8 @@ public final class MigrationOperations {
         MovePlan checked = shared().changeLatest(plan -> {
             if (plan.getState() == State.STATE_RUNNING) {
                 throw RegistryException.precondition(
-                        "the mirror of " + plan.getSource().getSource() + " runs (expected: it is finished first)");
+                        "a migration from " + plan.getSource().getSource()
+                                + " is already running. Finish it first with roster migrate finish");
             }
             if (plan.getState() == State.STATE_CHECKING
                     && shared().times().elapsedMs(plan.getSinceMs()) < SharedPlan.SILENT_MS) {
@@ -157,7 +158,8 @@ public final class MigrationOperations {
             }
             if (plan.getReadOnly() && !isReadOnly) {
                 throw RegistryException.precondition(
-                        "the check was read-only (expected: roster migrate start --read-only, or a check without it)");
+                        "the check was read-only, so write access is untested. Run roster migrate start"
+                                + " --read-only, or repeat the check without --read-only");
             }
             if (request.getReserve()
                     && !connector.address(plan.getSource()).scheme().equals("roster")) {
@@ -168,7 +170,10 @@ public final class MigrationOperations {
                         && request.getConflicts() == StartMoveRequest.Conflicts.CONFLICTS_UNSPECIFIED;
                 if (isOpen || finding.getKind() == Kind.KIND_PROBLEM) {
                     throw RegistryException.precondition(finding.getSubject() + ": " + finding.getText()
-                            + (isOpen ? " (expected: a choice for all conflicts: theirs, ours or newest)" : ""));
+                            + (isOpen
+                                    ? ". Choose which registry wins all conflicts with --conflicts theirs,"
+                                            + " ours or newest"
+                                    : ""));
                 }
             }
             plan.setState(State.STATE_RUNNING)

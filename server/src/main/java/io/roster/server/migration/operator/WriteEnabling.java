@@ -90,7 +90,7 @@ public final class WriteEnabling {
         if (plan.getState() != MoveStatus.State.STATE_RUNNING
                 || !plan.getReadOnly()
                 || !plan.getId().equals(id)) {
-            throw RegistryException.precondition("no read-only migration runs");
+            throw RegistryException.precondition("no read-only migration is running");
         }
     }
 

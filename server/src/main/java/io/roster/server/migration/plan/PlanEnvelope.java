@@ -30,7 +30,7 @@ final class PlanEnvelope {
                 .addFindings(Findings.of(
                         MoveFinding.Kind.KIND_PROBLEM,
                         "this server",
-                        "it is too old for the read-only migration (expected: an upgraded server)"));
+                        "it is too old for the read-only migration; upgrade it"));
         return envelope.build();
     }
 

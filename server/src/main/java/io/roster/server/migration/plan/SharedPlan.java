@@ -263,7 +263,9 @@ public final class SharedPlan {
                 saved = next;
             }
         } catch (IOException failure) {
-            log.error("the move cannot be saved, and may not go on after a restart: {}", PrivateFiles.problem(failure));
+            log.error(
+                    "the migration cannot be saved, and may not resume after a restart: {}",
+                    PrivateFiles.problem(failure));
         }
     }
 
@@ -283,7 +285,7 @@ public final class SharedPlan {
             try {
                 answers.put(server, MoveAnswer.parseFrom(bytes));
             } catch (InvalidProtocolBufferException malformed) {
-                log.warn("the answer of {} about the move cannot be read", server, malformed);
+                log.warn("the response of {} about the migration cannot be read", server, malformed);
             }
         });
         answers.values().stream()

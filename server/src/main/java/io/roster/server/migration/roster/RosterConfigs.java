@@ -146,6 +146,7 @@ final class RosterConfigs implements ConfigReader {
     /** See {@link SourceWriter#write}. */
     void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced) throws IOException {
         long expected = revisions.getOrDefault(key, Map.of()).getOrDefault(gray, 0L);
+        // Fixed text: the stored history of configurations has it.
         String message = "copied by a mirror";
         if (version == null) {
             link.call(

@@ -367,7 +367,7 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
 
     @Override
     public void redirect(Remote client, String server) {
-        throw RegistryException.precondition("the source cannot send its clients");
+        throw RegistryException.precondition("the source registry cannot redirect its clients");
     }
 
     @Override
@@ -432,7 +432,7 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
 
     @Override
     public List<String> notes() {
-        return List.of("users and the settings of clusters are not copied, and its clients are not sent");
+        return List.of("users and the settings of clusters are not copied, and its clients are not redirected");
     }
 
     @Override

@@ -128,7 +128,7 @@ public record SourceAddress(
                     networks.allows(server.getHost()) ? InetAddress.getAllByName(server.getHost()) : new InetAddress[0];
             if (all.length == 0 || !Stream.of(all).allMatch(networks::allows)) {
                 throw RegistryException.precondition("this server must not connect to " + server.getHost()
-                        + " (expected: an address that checked-networks allows)");
+                        + ". Add its address to --checked-networks");
             }
             return all[0];
         } catch (UnknownHostException unknown) {

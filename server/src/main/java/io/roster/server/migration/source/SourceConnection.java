@@ -93,7 +93,7 @@ public final class SourceConnection implements AutoCloseable {
                 text = MigrationText.MIRROR_RETRY.of(text, pauseMs / 1_000);
             }
             if (!isClosed && (present != null || !text.equals(problem))) {
-                log.warn("the mirror cannot reach its source; all copies stay: {}", text);
+                log.warn("the migration cannot reach the source registry, and keeps all replicas: {}", text);
             }
             problem = text;
             hasFailed = true;
@@ -110,7 +110,7 @@ public final class SourceConnection implements AutoCloseable {
         if (isClosed) {
             disconnect();
         } else {
-            log.info("the mirror is connected to {}", opened.reader().product());
+            log.info("the migration is connected to {}", opened.reader().product());
             onConnected.run();
         }
     }

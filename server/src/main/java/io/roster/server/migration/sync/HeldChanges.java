@@ -48,7 +48,7 @@ public final class HeldChanges {
     private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Other members must not wait for an operator's call. Each of their calls asks once. */
-    private static final Purpose ANSWERS = new Purpose("migration-held-changes", "calls about the move", 2, 100);
+    private static final Purpose ANSWERS = new Purpose("migration-held-changes", "migration requests", 2, 100);
 
     private final Supplier<MigrationRunner> runner;
     private final Question<ListHeldChangesRequest, ListHeldChangesResponse> listing;
@@ -128,7 +128,10 @@ public final class HeldChanges {
         if (!answers.failed().isEmpty() && !open.isEmpty()) {
             all.setProblem(answers.problem());
         } else if (all.getRemaining() == 0 && !request.getAll()) {
-            open.forEach(id -> all.putFailures(id, "no such change is held; a side may have changed the value"));
+            open.forEach(id -> all.putFailures(
+                    id,
+                    "no such change is held; its value may have changed in one"
+                            + " of the registries. Run roster migrate held for the current IDs"));
         }
         return all.build();
     }

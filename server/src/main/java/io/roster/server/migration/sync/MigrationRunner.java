@@ -158,7 +158,7 @@ public final class MigrationRunner implements AutoCloseable {
             synchronizer = null;
             Objects.requireNonNull(asking).cancel();
             running.close(true);
-            log.info("the move from {} is finished", running.origin());
+            log.info("the migration from {} is finished", running.origin());
         }
         if (isRunning) {
             start(plan);
@@ -167,7 +167,7 @@ public final class MigrationRunner implements AutoCloseable {
 
     private void start(MovePlan plan) {
         Synchronizer started = newSynchronizer.apply(plan, shared);
-        log.info("mirroring {}{}", plan.getSource().getSource(), plan.getReadOnly() ? ", read-only" : "");
+        log.info("synchronizing with {}{}", plan.getSource().getSource(), plan.getReadOnly() ? ", read-only" : "");
         if (!isListening) {
             isListening = true;
             listen();
@@ -223,7 +223,7 @@ public final class MigrationRunner implements AutoCloseable {
             source.writer().register(claim.service(), claim.instance());
         } catch (IOException | RegistryException failure) {
             log.warn(
-                    "{} of {} cannot be handed to the source: {}",
+                    "{} of {} cannot be handed over to the source registry: {}",
                     claim.instance().key(),
                     claim.service(),
                     failure.getMessage());

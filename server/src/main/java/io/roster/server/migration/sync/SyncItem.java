@@ -112,7 +112,7 @@ public abstract class SyncItem {
             if (failure == null) {
                 result.complete(value);
             } else {
-                log.error("the mirror has failed at {}", subject(), failure);
+                log.error("synchronization of {} failed", subject(), failure);
                 result.completeExceptionally(failure);
             }
             ended.complete(null);
@@ -214,7 +214,7 @@ public abstract class SyncItem {
             isCompared = false;
             report(List.of(Sentences.of(failure)));
         } catch (RuntimeException failure) {
-            log.error("the mirror has failed at {}", subject(), failure);
+            log.error("synchronization of {} failed", subject(), failure);
             isCompared = false;
             report(List.of(RegistryException.serverFailed().sentence()));
         }
@@ -303,9 +303,9 @@ public abstract class SyncItem {
             try {
                 task.run();
             } catch (RegistryException refusal) {
-                log.debug("a step of the move was refused: {}", refusal.text());
+                log.debug("a step of the migration was rejected: {}", refusal.text());
             } catch (RuntimeException failure) {
-                log.error("a step of the move has failed", failure);
+                log.error("a step of the migration failed", failure);
             }
         };
     }

@@ -454,7 +454,7 @@ public final class Synchronizer implements SourceReader.Listener {
                     item.removeReplicas(Objects.requireNonNull(source));
                 }
             } catch (IOException | RegistryException failure) {
-                log.warn("some copies stay in the source until their heartbeats are missed: {}", failure.getMessage());
+                log.warn("some replicas stay in the source registry until they expire: {}", failure.getMessage());
             }
         }
         connection.close();

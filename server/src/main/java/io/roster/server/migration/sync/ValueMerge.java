@@ -225,7 +225,7 @@ public final class ValueMerge<V> {
         item.observations.onEqual(id, kind.digest(there));
         if (change != null) {
             log.info(
-                    "the value of the source replaces a change made here: {}, {}",
+                    "the value of the source replaces a change made in Roster: {}, {}",
                     item.subject().shown(),
                     what.shown());
         }
@@ -244,11 +244,11 @@ public final class ValueMerge<V> {
                 toThere.write(value);
             });
         } catch (IOException unanswered) {
-            log.warn("the mirror may have {}", describe(value));
+            log.warn("the migration may have {}", describe(value));
             throw unanswered;
         }
         if (isSent) {
-            log.info("the mirror has {}", describe(value));
+            log.info("the migration has {}", describe(value));
             agreed.onSent(id, kind.digest(value), kind.digest(there), item.synchronizer.nowMs());
             reportNotShown();
         }

@@ -241,6 +241,7 @@ record SourceValueRef(WriteTarget name) {
     }
 
     private RegistryException unknown() {
-        return RegistryException.precondition("a newer server has made this write, of kind " + name.getKindValue());
+        return RegistryException.precondition(
+                "a newer release of Roster made this write, of kind " + name.getKindValue());
     }
 }

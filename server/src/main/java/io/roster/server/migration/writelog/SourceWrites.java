@@ -38,7 +38,7 @@ public final class SourceWrites {
             .reversed();
 
     /** Other members must not wait for an operator's call. Each of their calls asks for one page at a time. */
-    private static final Purpose ANSWERS = new Purpose("migration-write-log", "calls about the move", 2, 100);
+    private static final Purpose ANSWERS = new Purpose("migration-write-log", "migration requests", 2, 100);
 
     private final WriteLog log;
     private final Question<ListSourceWritesRequest, ListSourceWritesResponse> listing;

@@ -133,7 +133,7 @@ public final class WriteUndo {
             return sources.iterator().next();
         } else if (!sources.contains(request.getSource())) {
             throw RegistryException.precondition(
-                    "the writes went to " + String.join(" and ", sources) + " (expected: --source with one of these)");
+                    "the writes went to " + String.join(" and ", sources) + ". Choose one of them with --source");
         }
         return request.getSource();
     }

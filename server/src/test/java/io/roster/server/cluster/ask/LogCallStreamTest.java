@@ -105,8 +105,8 @@ class LogCallStreamTest {
         CompletableFuture<LogAnswer> patient = call(stream, Duration.ofHours(1).toMillis());
         CompletableFuture<LogAnswer> late = call(stream, 0);
 
-        assertThat(late).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("has not answered in time");
-        assertThat(patient).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("has not answered in time");
+        assertThat(late).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("did not respond in time");
+        assertThat(patient).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("did not respond in time");
         assertThat(stream.call(CALL, 1)).isNull();
     }
 

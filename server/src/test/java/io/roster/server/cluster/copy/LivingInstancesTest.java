@@ -84,7 +84,7 @@ class LivingInstancesTest {
             cluster.cut(4, other, true);
         }
         cluster.pass(1_000);
-        assertThat(cluster.membership(4).view().problem()).startsWith("only 2 of 5 servers are connected");
+        assertThat(cluster.membership(4).view().problem()).startsWith("no quorum: only 2 of 5 servers are connected");
         cluster.kill(0);
         former.movesTo(cluster.node(1)).repeats("s", InstanceText.at(X));
         cluster.pass(1_000);

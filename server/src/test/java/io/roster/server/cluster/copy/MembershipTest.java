@@ -227,7 +227,7 @@ class MembershipTest {
         String taken = cluster.membership(0).view().members().get(1).name();
         FollowRequest.Builder request = requestOfThirdMember();
         assertThat(answerTo(request.setNodeName("third").build())).isEmpty();
-        assertThat(answerTo(request.setNodeName(taken).build())).contains("another name for each server");
+        assertThat(answerTo(request.setNodeName(taken).build())).contains("Give each server its own name");
     }
 
     @Test
@@ -236,7 +236,7 @@ class MembershipTest {
         cluster.kill(1);
         cluster.kill(2);
         cluster.pass(10_000);
-        assertThat(cluster.membership(0).view().problem()).startsWith("only 1 of 3 servers are connected");
+        assertThat(cluster.membership(0).view().problem()).startsWith("no quorum: only 1 of 3 servers are connected");
     }
 
     @Test

@@ -220,9 +220,8 @@ class LogFilesTest {
 
         assertThatThrownBy(() -> RatisLog.open(directory, new Commands()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessage(
-                        snapshot() + " has version 5 (expected: at most 4): a newer server has written it, so update"
-                                + " this one");
+                .hasMessage(snapshot() + " has version 5 (expected: at most 4): a newer release of Roster wrote it,"
+                        + " so upgrade this server");
         assertThatThrownBy(() -> new LogFiles(directory).read(new Commands(), true))
                 .as("recover")
                 .isInstanceOf(NewerVersionException.class);

@@ -113,7 +113,7 @@ class LogGroupTest {
             append(third, next.self());
         }
         assertThatThrownBy(() -> first.log().transferLead("server-9:1").get(60, TimeUnit.SECONDS))
-                .hasMessageContaining("server-9:1 cannot lead the durable log (expected: one of [server-1:1");
+                .hasMessageContaining("server-9:1 cannot become the Raft leader (expected: one of [server-1:1");
     }
 
     @Test

@@ -35,10 +35,10 @@ class LogHealthTest {
                     .orElseThrow();
             logs.disconnect(lost);
             assertThatThrownBy(lost.log().confirmCurrent()::join).hasCauseInstanceOf(IOException.class);
-            eventually(() -> lost.log().view().problem().startsWith("no leader of the durable log has reached"));
+            eventually(() -> lost.log().view().problem().startsWith("this server has not heard from a Raft leader"));
             eventually(() -> logs.members().stream()
                     .anyMatch(member ->
-                            member.log().view().trouble().endsWith("do not follow the durable log: " + lost.self())));
+                            member.log().view().trouble().endsWith("do not replicate the Raft log: " + lost.self())));
             logs.reconnect();
             eventually(() -> logs.members().stream()
                     .allMatch(member -> member.log().view().trouble().isEmpty()));

@@ -189,6 +189,6 @@ class LogJoinTest {
                 .build();
         assertThatThrownBy(() -> second.call(third.self(), call, 60_000).get())
                 .hasRootCauseInstanceOf(IOException.class)
-                .hasMessageContaining("this server has no copy lost copy of the log");
+                .hasMessageContaining("this server has no replica lost copy of the Raft log");
     }
 }

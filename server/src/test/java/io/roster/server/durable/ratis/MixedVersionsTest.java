@@ -83,7 +83,7 @@ class MixedVersionsTest {
     void aCommandIsWrittenWhenAllServersCanApplyIt() throws Exception {
         append(first, "old 1");
         updated.addAll(List.of(first, second));
-        eventually(() -> refusal("new 1").equals("server-3:1 cannot apply this change: update that server first"));
+        eventually(() -> refusal("new 1").equals("server-3:1 cannot apply this change: upgrade that server first"));
         append(first, "old 2");
 
         updated.add(third);

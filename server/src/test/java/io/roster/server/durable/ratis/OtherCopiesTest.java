@@ -104,16 +104,16 @@ class OtherCopiesTest {
         running.put("b:1", version(4));
         copies.ask();
         assertThat(copies.obstacle(4))
-                .isEqualTo("c:1 has not said whether it can apply this change: start that server first");
+                .isEqualTo("c:1 is not connected, and may be too old to apply this change: start that server first");
 
         running.put("c:1", version(3));
         copies.ask();
-        assertThat(copies.obstacle(4)).isEqualTo("c:1 cannot apply this change: update that server first");
+        assertThat(copies.obstacle(4)).isEqualTo("c:1 cannot apply this change: upgrade that server first");
 
         running.put("c:1", version(5));
         copies.ask();
         assertThat(copies.obstacle(4)).isNull();
-        assertThat(copies.obstacle(5)).isEqualTo("b:1 cannot apply this change: update that server first");
+        assertThat(copies.obstacle(5)).isEqualTo("b:1 cannot apply this change: upgrade that server first");
     }
 
     @Test
@@ -155,7 +155,7 @@ class OtherCopiesTest {
         afterRestart.ask();
         assertThat(afterRestart.obstacle(4))
                 .as("the earlier version was started again")
-                .isEqualTo("c:1 cannot apply this change: update that server first");
+                .isEqualTo("c:1 cannot apply this change: upgrade that server first");
     }
 
     @ParameterizedTest

@@ -28,19 +28,19 @@ public final class HeldChangesCommand extends ServerCommand {
     @Option(
             names = "--keep",
             paramLabel = "ID",
-            description = "Copy the value back to the side that lost it. Takes a listed ID, or all.")
+            description = "Copy the value back to the registry that lost it. Takes a listed ID, or all.")
     private @Nullable String keep;
 
     @Option(
             names = "--accept",
             paramLabel = "ID",
-            description = "Delete the value on both sides, or take the older one. Takes a listed ID, or all.")
+            description = "Delete the value in both registries, or take the older one. Takes a listed ID, or all.")
     private @Nullable String accept;
 
     @Override
     protected void run(Connection server, PrintWriter out) {
         if (keep != null && accept != null) {
-            throw new CommandException("--keep: not with --accept (expected: one of them)");
+            throw new CommandException("--keep and --accept cannot be used together");
         } else if (keep != null) {
             resolve(server, Decision.DECISION_KEEP, keep, out);
         } else if (accept != null) {

@@ -55,7 +55,7 @@ public final class MigrationCommands {
             throws IOException {
         MoveStatus status = first;
         while (lasts.test(status)) {
-            Threads.sleep(POLL_MS, "waiting for the move");
+            Threads.sleep(POLL_MS, "waiting for the migration");
             status = status(server);
         }
         return status;
@@ -140,7 +140,7 @@ public final class MigrationCommands {
                     each -> each.getState() == MoveStatus.State.STATE_CHECKING);
             print(status, out);
             if (MigrationStatusText.has(status.getCheck(), MoveFinding.Kind.KIND_PROBLEM)) {
-                throw new CommandException("the mirror cannot start");
+                throw new CommandException("the migration cannot start until the problems above are fixed");
             }
         }
     }
@@ -152,8 +152,8 @@ public final class MigrationCommands {
         @Option(
                 names = "--conflicts",
                 paramLabel = "CHOICE",
-                description =
-                        "Which side wins if both have the same name with different content: theirs, ours or newest.")
+                description = "Which version wins if both registries have the same name with different content:"
+                        + " theirs (the source registry's), ours (Roster's) or newest.")
         private @Nullable Choice conflicts;
 
         @Option(names = "--history", description = "Also copy the earlier versions of configurations.")
@@ -237,7 +237,7 @@ public final class MigrationCommands {
             MoveStatus status = status(server);
             print(status, out);
             if (status.getState() == MoveStatus.State.STATE_RUNNING && !status.hasEqualMs()) {
-                throw new CommandException("the sides are not equal");
+                throw new CommandException("the registries differ");
             } else if (!status.getProblem().isEmpty()) {
                 throw new CommandException("the migration has stopped");
             }
@@ -288,7 +288,8 @@ public final class MigrationCommands {
             }
             if (service.isEmpty()) {
                 invocation.warnOfIgnored(
-                        "without --service: clients of all namespaces and groups are asked; --stop ends that",
+                        "without --service: clients of all namespaces and groups are redirected; use --stop to"
+                                + " stop the cut-over",
                         "--namespace",
                         "--group");
             }
@@ -316,7 +317,7 @@ public final class MigrationCommands {
                     .getSending();
             print(status(server), out);
             if (!sent.getProblem().isEmpty() || sent.getStayed() > 0) {
-                throw new CommandException("not all clients have changed over");
+                throw new CommandException("the cut-over is incomplete: not all clients have switched");
             }
         }
     }
@@ -344,7 +345,7 @@ public final class MigrationCommands {
                             .filter(given -> given)
                             .count()
                     != 1) {
-                throw new CommandException("which clients? (expected: one of --service, --all, --expect and --stop)");
+                throw new CommandException("specify exactly one of --service, --all, --expect and --stop");
             }
             if (minutes == null) {
                 send(server, false, out);
@@ -391,7 +392,7 @@ public final class MigrationCommands {
                     if (failure.getStatus().getCode() != Code.ABORTED) {
                         throw failure;
                     }
-                    invocation.warn("still comparing both sides");
+                    invocation.warn("still comparing the registries");
                 }
             }
         }

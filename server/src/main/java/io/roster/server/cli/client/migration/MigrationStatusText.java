@@ -21,7 +21,7 @@ final class MigrationStatusText {
 
     static void print(MoveStatus status, PrintWriter out) {
         switch (status.getState()) {
-            case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " runs.");
+            case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " is running.");
             case STATE_CHECKED -> printCheck(status, out);
             case STATE_RUNNING -> printMirror(status, out);
             case STATE_FINISHED -> line(out, "The migration is finished: syncing has stopped.");
@@ -106,7 +106,7 @@ final class MigrationStatusText {
                                 .sum() + " differ"
                         + progress(status, waiting)
                         + "; " + clients(status));
-        Table table = new Table("NAMESPACE", "SERVICES", "CONFIGS", "DIFFER", "INSTANCES THERE", "HERE");
+        Table table = new Table("NAMESPACE", "SERVICES", "CONFIGS", "DIFFER", "INSTANCES IN SOURCE", "IN ROSTER");
         all.forEach(each -> table.row(
                 each.getId(),
                 each.getEqualServices() + each.getDifferentServices(),
@@ -119,22 +119,19 @@ final class MigrationStatusText {
         line(
                 out,
                 "Load on " + status.getSource() + ": " + count(load.getSubscriptions(), "subscription") + ", "
-                        + count(load.getRequestsPerSecond(), "request") + " a second, from "
+                        + count(load.getRequestsPerSecond(), "request") + " per second, from "
                         + count(status.getServers(), "server"));
         if (status.getReadOnly()) {
             line(out, "Read-only: nothing is written to the source. Next: roster migrate enable-writes");
         }
-        printUnknown("clients there", status.getClientsThereUnknown(), out);
-        printUnknown("clients here", status.getClientsHereUnknown(), out);
-        printUnknown("what the clients there use", status.getUsageUnknown(), out);
+        printUnknown("clients in the source", status.getClientsThereUnknown(), out);
+        printUnknown("clients in Roster", status.getClientsHereUnknown(), out);
+        printUnknown("what the clients of the source use", status.getUsageUnknown(), out);
         if (status.hasSending()) {
             line(out, of(status.getSending()));
         }
         if (status.getExpectedMs() > 0) {
-            line(
-                    out,
-                    "Clients may change over by themselves for another " + Table.duration(status.getExpectedMs())
-                            + '.');
+            line(out, "Clients can cut over by themselves for another " + Table.duration(status.getExpectedMs()) + '.');
         }
         if (!status.getProblem().isEmpty()) {
             line(out, "problem: " + status.getProblem());
@@ -156,7 +153,7 @@ final class MigrationStatusText {
         String here = status.getClientsHereUnknown().isEmpty()
                 ? String.format(Locale.ROOT, "%,d", status.getClientsHere())
                 : "unknown number";
-        return there + " there, " + here + " here";
+        return there + " in the source, " + here + " in Roster";
     }
 
     private static void printUnknown(String what, String reason, PrintWriter out) {
@@ -185,11 +182,12 @@ final class MigrationStatusText {
 
     static String of(ClientSending sending) {
         return Table.printable("Asked " + sending.getAsked() + " of " + count(sending.getClients(), "client")
-                + (sending.getBack() ? " to go back" : " to come here")
+                + (sending.getBack() ? " to switch back to the source" : " to switch to Roster")
                 + (sending.getStayed() > 0
-                        ? "; " + sending.getStayed() + " stayed (do their lists of servers have the address?)"
+                        ? "; " + sending.getStayed() + " did not switch (check that their server lists include"
+                                + " the target address)"
                         : "")
-                + (sending.getUnable() > 0 ? "; " + sending.getUnable() + " more cannot be asked" : "")
+                + (sending.getUnable() > 0 ? "; " + sending.getUnable() + " more cannot be redirected" : "")
                 + (sending.getProblem().isEmpty() ? "." : "; stopped: " + sending.getProblem()));
     }
 }

@@ -19,7 +19,8 @@ final class SourcePassword {
         if (password != null || user.isEmpty()) {
             return Objects.requireNonNullElse(password, "");
         } else if (!Terminal.isPresent()) {
-            throw new CommandException("--source-user: no password (expected: the variable " + VARIABLE + ")");
+            throw new CommandException("--source-user needs a password. Set the variable " + VARIABLE
+                    + ", or run the command in a terminal");
         }
         return Terminal.password("Password of " + user + " at " + source);
     }

@@ -58,7 +58,7 @@ public final class WriteLogCommands {
             if (since == null) {
                 return 0;
             } else if (!id.isEmpty()) {
-                throw new CommandException("--since: not with an ID (expected: one of them)");
+                throw new CommandException("--since and an ID cannot be used together");
             }
             return since.pastMs("--since", invocation);
         }
@@ -127,7 +127,7 @@ public final class WriteLogCommands {
         protected void run(Connection server, PrintWriter out) throws IOException {
             long sinceMs = sinceMs();
             if (id.isEmpty() && sinceMs == 0) {
-                throw new CommandException("which writes? (expected: an ID or --since)");
+                throw new CommandException("specify the writes to undo, with an ID or --since");
             }
             UndoSourceWritesRequest.Builder request = UndoSourceWritesRequest.newBuilder()
                     .setId(id)
