@@ -87,7 +87,7 @@ public final class UpgradeBackup {
         try {
             String content = files.backUp(data, backup);
             log.info(
-                    "the durable data was written by another version of Roster; for a downgrade, saved" + " {} to {}",
+                    "the durable data was written by another version of Roster; for a downgrade, saved {} to {}",
                     content,
                     backup);
         } catch (IOException failure) {

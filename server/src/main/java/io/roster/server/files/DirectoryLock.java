@@ -39,7 +39,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
         channel.close();
         throw new IOException(
-                directory + " is in use by another server. Stop that server, or choose a" + " different --data-dir");
+                directory + " is in use by another server. Stop that server, or choose a different --data-dir");
     }
 
     @Override

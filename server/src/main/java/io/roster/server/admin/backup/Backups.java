@@ -174,7 +174,7 @@ public final class Backups implements Feature {
     private DurableStore store() {
         if (store == null) {
             throw RegistryException.precondition(
-                    "there is no durable data to back up: this server runs with" + " --durable=false");
+                    "there is no durable data to back up: this server runs with --durable=false");
         }
         return store;
     }

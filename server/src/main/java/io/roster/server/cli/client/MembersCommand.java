@@ -58,7 +58,7 @@ final class MembersCommand extends ServerCommand {
         return version
                 + (missing.isEmpty()
                         ? ""
-                        : ". These features are available once all members are" + " upgraded and running: " + missing);
+                        : ". These features are available once all members are upgraded and running: " + missing);
     }
 
     static String text(DurableLog log) {

@@ -112,7 +112,7 @@ public final class FormerClients {
             return Optional.of(stored(parts));
         } catch (IllegalArgumentException malformed) {
             log.warn(
-                    "ignoring a member's response about the clients that this server had before its" + " restart: {}",
+                    "ignoring a member's response about the clients that this server had before its restart: {}",
                     malformed.getMessage());
             return Optional.empty();
         }

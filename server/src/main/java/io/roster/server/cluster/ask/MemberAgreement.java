@@ -128,7 +128,7 @@ public final class MemberAgreement implements AutoCloseable {
         String difference = known.difference();
         String rejected = rejection.isEmpty()
                 ? ""
-                : "the member list that most voters have in" + " --cluster-members cannot take effect: " + rejection;
+                : "the member list that most voters have in --cluster-members cannot take effect: " + rejection;
         return Problem.Kind.MEMBER_LIST.because(rejected.isEmpty() ? difference : rejected);
     }
 

@@ -367,7 +367,7 @@ final class NacosConfigs implements ConfigReader {
         // With its embedded database, 2.1 reports success also if the condition has failed.
         if (!served(readRow(row).get(gray)).equals(served(version))) {
             throw RegistryException.aborted(
-                    "Nacos accepted the change, but returns different content or a" + " different key");
+                    "Nacos accepted the change, but returns different content or a different key");
         }
     }
 
