@@ -136,7 +136,7 @@ abstract class SingleConfigCommand extends ServerCommand {
     }
 
     final CommandException notFound() {
-        return new CommandException("not found: configuration " + name);
+        return CommandException.notFound("Configuration " + name + " was not found.");
     }
 
     final void print(PublishConfigResponse published, PrintWriter out) {
