@@ -154,7 +154,7 @@ final class InstanceArgument {
     }
 
     static String text(ServiceRef service, String address, String cluster) {
-        return ServiceArgument.text(service)
+        return ServiceArgument.arguments(service)
                 + ' '
                 + (address.startsWith("[") ? SelectingCommand.quoted(address) : address)
                 + (cluster.isEmpty() ? "" : " --cluster " + cluster);

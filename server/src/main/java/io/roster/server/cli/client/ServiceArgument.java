@@ -53,8 +53,13 @@ final class ServiceArgument {
                 + ')';
     }
 
-    /** A service as the arguments of a command: the group and the namespace only if they are not the default ones. */
+    /** A service in a table cell: its {@link #label}, or only its name in the default namespace and group. */
     static String text(ServiceRef service) {
+        return arguments(service).equals(service.getName()) ? service.getName() : label(service);
+    }
+
+    /** A service as the arguments of a command: the group and the namespace only if they are not the default ones. */
+    static String arguments(ServiceRef service) {
         return service.getName()
                 + (List.of("", "DEFAULT_GROUP").contains(service.getGroup()) ? "" : " -g " + service.getGroup())
                 + (List.of("", "public").contains(service.getNamespace()) ? "" : " -n " + service.getNamespace());

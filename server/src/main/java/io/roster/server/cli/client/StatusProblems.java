@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.client;
 
-import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.ListMembersResponse;
 import io.roster.proto.v1.MemberProblem;
@@ -49,12 +48,13 @@ final class StatusProblems {
 
     private static void addRejections(Table table, ProblemReport report) {
         for (RejectedConfig each : report.getRejectedConfigsList()) {
-            ConfigKey key = ConfigKey.newBuilder()
+            // A configuration is named like a service.
+            String name = ServiceArgument.text(ServiceRef.newBuilder()
                     .setNamespace(each.getNamespace())
                     .setGroup(each.getGroup())
-                    .setDataId(each.getDataId())
-                    .build();
-            table.row("Problem", DeliveryText.listeners(each.getListeners()) + " rejected " + DeliveryText.name(key));
+                    .setName(each.getDataId())
+                    .build());
+            table.row("Problem", DeliveryText.listeners(each.getListeners()) + " rejected " + name);
         }
         if (report.getMoreConfigs()) {
             table.row("Problem", "listeners rejected more configurations");
