@@ -51,7 +51,7 @@ final class ExplainCommand extends ServerCommand {
         }
         if (answer.getFactsList().stream()
                 .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"))) {
-            throw new CommandException("not found: instance " + instance.text(key));
+            throw CommandException.notFound("Instance " + instance.text(key) + " was not found.");
         }
     }
 }
