@@ -13,7 +13,8 @@ import { t } from './text.js';
  * @typedef {Values & { drains?: string[] }} Override
  * @typedef {{ instance: Instance, override?: Override, clientId?: string, newest?: boolean, held?: boolean,
  *   health?: string, heartbeatTimedOut?: boolean, checkFails?: boolean, sinceHeartbeatMs?: string,
- *   slowStartPercent?: number }} Claim
+ *   slowStartPercent?: number, states?: State[], zone?: string }} Claim
+ * @typedef {{ kind?: string, sinceMs?: string, cause?: string, codedCause?: object }} State
  * @typedef {ReturnType<typeof rowOf>} Row
  * @typedef {Record<string, string>} Fields
  */

@@ -73,7 +73,7 @@ function Addresses() {
       [t('Instance'), (row) => !row.sharedBy && html`<span class="mono">${address(row.instance)}</span>`],
       [t('Problem'), (row) => html`<span class=${row.unreachable ? 'bad' : ''}>${fromServer(row.text, row.codedText)}</span>`],
       ['', (row) => row.likelyIp && html`<${Action} label=${t('Correct {0}', address(row.instance))} run=${correct(row)} namespace=${row.service.namespace}
-        question=${t('A rule of this service replaces {0} by the address from which its client connects, now {1}.', row.instance.ip, row.likelyIp)}>${t('Correct')}<//>`, 'actions'],
+        question=${t('This adds an address rule to the service. The rule replaces {0} with the address that the client connects from, currently {1}.', row.instance.ip, row.likelyIp)}>${t('Correct')}<//>`, 'actions'],
     ]} />`}<//>`;
 }
 
@@ -91,7 +91,7 @@ function Unused() {
       ]} />`}<//>
     <section class="card"><h2>${t('Unused services')}</h2>
       <div class="row"><label>${t('Days')}<input type="number" min="0.001" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
-        ${state.data && html`<span class="soft">${t('No subscriber and no query for {0}. The servers do not know what was before their start.', duration(state.data.unusedMs))}</span>`}</div>
+        ${state.data && html`<span class="soft">${t('No subscriber and no query for {0}. Usage before the last server start is not known.', duration(state.data.unusedMs))}</span>`}</div>
       ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${isExpanded ? unused : unused.slice(0, FIRST_UNUSED)}
         paged=${!isExpanded && unused.length > FIRST_UNUSED} empty=${none(state.data, 'unused')} columns=${name} />`}
       ${unused.length > FIRST_UNUSED && html`<label class="inline"><input type="checkbox" checked=${isExpanded} onChange=${() => setExpanded(!isExpanded)} />${t('Show all {0}', count(unused.length))}</label>`}</section>`;

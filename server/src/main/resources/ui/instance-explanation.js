@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Why consumers get an instance or not, and the details that its row shortens.
+// The state of an instance, whether consumers receive it, and the details that its row shortens.
 import { html, useState } from './preact.js';
 import { useCall } from './api.js';
 import { pairs } from './claims.js';
+import { kindOf, stateSentence, withLocalTimes } from './instance-state.js';
 import { address, Dialog, Failure, Form } from './parts.js';
 import { href } from './route.js';
 import { fromServer, t } from './text.js';
@@ -19,6 +20,8 @@ export function Explanation({ service, row, onClose }) {
   const { data, error } = useCall('Operator/Explain', request);
   /** @type {{ topic: string, text: string, codedText?: object, reason?: boolean }[]} */
   const facts = data?.facts ?? [];
+  /** Members up to 0.4 send only the facts. @type {import('./claims.js').State[]} */
+  const states = data?.states ?? [];
   // Health is no reason while the protection threshold lists the instance, but it is what people look for.
   /** @param {typeof facts[number]} fact */
   const rank = (fact) => (fact.reason ? 2 : Number(fact.topic === 'HEALTH'));
@@ -26,15 +29,15 @@ export function Explanation({ service, row, onClose }) {
   const hasZones = caller !== undefined || facts.some((fact) => fact.topic === 'ZONE');
   /** @param {import('./claims.js').Fields} fields */
   const submit = (fields) => setCaller(fields.caller.trim());
-  return html`<${Dialog} title=${t('Why do consumers get {0}, or not?', address(row.instance))}
+  return html`<${Dialog} title=${t('State of {0}', address(row.instance))}
       namespace=${service.namespace} onClose=${onClose}>
     <${Failure} error=${error} />
-    ${data && html`<p><strong>${data.listed
-      ? t('Consumers that ask only for healthy instances get it.')
-      : t('Consumers that ask only for healthy instances do not get it.')}</strong></p>`}
+    ${states.map((state) => html`<p class=${kindOf(state)[1]}><strong>${stateSentence(state)}</strong></p>`)}
+    ${data?.traffic && html`<p>${fromServer(data.traffic, data.codedTraffic)}</p>`}
+    ${data && html`<h3>${t('Details')}</h3>`}
     <ul class="instance-facts">
       ${reasonsFirst.map((fact) => html`
-        <li class=${fact.reason ? 'bad' : ''}>${fromServer(fact.text, fact.codedText)}</li>`)}</ul>
+        <li class=${fact.reason ? 'bad' : ''}>${withLocalTimes(fromServer(fact.text, fact.codedText))}</li>`)}</ul>
     <dl><dt>${t('Client')}</dt><dd>${row.clientId && clientLink(row.clientId)}</dd>
       <dt>${t('Metadata')}</dt><dd class="mono">${pairs(row.metadata).map((pair) => html`<div>${pair}</div>`)}</dd></dl>
     ${hasZones && html`<${Form} submit=${submit} button=${t('Explain')}>

@@ -8,6 +8,7 @@ import { overrideText, pairs, rowOf } from './claims.js';
 import { actions, targetsOf } from './instance-actions.js';
 import { InstanceDialog } from './instance-dialog.js';
 import { clientLink, Explanation } from './instance-explanation.js';
+import { kindOf, stateDetail } from './instance-state.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { href } from './route.js';
@@ -34,35 +35,60 @@ const causes = {
   HEALTH_REGISTERED_UNHEALTHY: t('registered as unhealthy'),
 };
 
+/**
+ * Healthy instances come without states. So do all from members up to 0.4, and for users who may only read.
+ * @param {Row} row @returns {import('./claims.js').State[]}
+ */
+function statesFromFlags(row) {
+  const health = row.healthy ? 'KIND_HEALTHY' : 'KIND_UNHEALTHY';
+  const out = row.isDrained ? 'KIND_DRAINED' : 'KIND_DISABLED';
+  return [
+    // Users who may only read do not get the registration, and so no cause.
+    { kind: health, cause: row.clientId && causes[row.health] },
+    ...(!row.enabled || row.isDrained ? [{ kind: out }] : []),
+    ...(row.held ? [{ kind: 'KIND_DISCONNECTED', cause: t('client lost, eviction suspended') }] : []),
+    ...(row.slowStartPercent ? [{ kind: 'KIND_SLOW_START', cause: t('starting: {0} %', row.slowStartPercent) }] : []),
+  ];
+}
+
+/** @param {import('./claims.js').State} each */
+function badge(each) {
+  const [name, colour] = kindOf(each);
+  const detail = stateDetail(each);
+  const isLink = each.kind === 'KIND_DRAINED' && detail;
+  return html`<${Badge} kind=${colour}>${name.toLowerCase()}<//>${' '}
+    ${isLink ? html`<a href=${href('deployments')}>${detail}</a>` : html`<span>${detail}</span>`}${' '}`;
+}
+
 /** @param {Row} row */
 function state(row) {
   const notes = [
-    // Users who may only read do not get the registration, and so no cause.
-    row.clientId && causes[row.health],
-    row.held && t('client lost, eviction suspended'),
     !row.newest && t('hidden by a newer registration'),
-    row.slowStartPercent && t('starting: {0} %', row.slowStartPercent),
     row.enabled && overrideText(row.override) && t('overridden'),
     row.instance.ephemeral === false && t('persistent'),
   ];
-  const isOut = !row.enabled || row.isDrained;
   return html`<span class=${row.healthy ? 'health' : 'health failing'}>
-    <${Badge} kind=${row.healthy ? 'good' : 'bad'}>${row.healthy ? t('healthy') : t('unhealthy')}<//>
-    ${isOut && html` <${Badge} kind="warn">${row.isDrained ? t('drained') : t('disabled')}<//>`}
-    ${row.drains.length > 0 && html` <a href=${href('deployments')}>${row.drains.join(', ')}</a>`}
-    ${' '}<span>${notes.filter(Boolean).join('; ')}</span></span>`;
+    ${(row.states ?? statesFromFlags(row)).map(badge)}
+    <span class="soft">${notes.filter(Boolean).join('; ')}</span></span>`;
 }
 
-/** The cell may be cut off, so the zone comes first and settings for the server come last. @param {string} pair */
-const rank = (pair) => (pair.startsWith('zone=') ? -1 : Number(/^(preserved|roster)\./.test(pair)));
+/** Only operators get the zone from the server, which also knows the zones of networks. @param {Row} row */
+const zoneOf = (row) => row.zone ?? row.metadata.zone ?? '';
+
+/** The cell may be truncated, so settings for the server come last. @param {string} pair */
+const rank = (pair) => Number(/^(preserved|roster)\./.test(pair));
 
 /** @param {Row} row */
-const metadata = (row) => pairs(row.metadata).sort((a, b) => rank(a) - rank(b)).join(' ');
+const metadata = (row) => pairs({ ...row.metadata, zone: undefined }).sort((a, b) => rank(a) - rank(b)).join(' ');
 
-/** @type {Column[]} */
-const columns = [
+/** @type {Column} */
+const zoneColumn = [t('Zone'), zoneOf];
+
+/** @param {Row[]} rows @returns {Column[]} */
+const columnsFor = (rows) => [
   [t('Address'), (row) => html`<strong class="mono">${address(row.instance)}</strong>`],
   [t('State'), state],
+  ...(rows.some(zoneOf) ? [zoneColumn] : []),
   [t('Cluster'), (row) => row.instance.cluster],
   [t('Weight'), (row) => row.weight, 'number', (row) => row.weight],
   [t('Metadata'), (row) => metadata(row) && html`<span class="soft mono">${metadata(row)}</span>`, 'metadata'],
@@ -70,7 +96,7 @@ const columns = [
 
 /** @param {{ service: import('./claims.js').Service }} props */
 export function Instances({ service }) {
-  const { data, error, reload } = useCall('Operator/ListClaims', { service });
+  const { data, error, reload } = useCall('Operator/ListClaims', { service, withStates: true });
   const [explained, explain] = useState(null);
   /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
   const [dialogs, setDialogs] = useState([]);
@@ -99,7 +125,7 @@ export function Instances({ service }) {
     : clientLink(row.clientId ?? '')), 'actions'];
   return html`<section class="card instances"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
-      columns=${[...columns, why]} selection=${toolbar} />`}
+      columns=${[...columnsFor(rows), why]} selection=${toolbar} />`}
     ${explained && html`<${Explanation} service=${service} row=${explained} onClose=${() => explain(null)} />`}
     ${dialogs.map((dialog) => html`
       <${InstanceDialog} ...${dialog} service=${service} rows=${rows} onClose=${() => close(dialog)} />`)}
@@ -114,5 +140,5 @@ export function ReadOnlyInstances({ service }) {
   const rows = rowsOf(instances.map((instance) => ({ instance, newest: true })));
   return html`<section class="card"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
-      columns=${columns} />`}</section>`;
+      columns=${columnsFor(rows)} />`}</section>`;
 }

@@ -26,6 +26,7 @@ import io.roster.server.admin.diagnosis.Explanations;
 import io.roster.server.admin.diagnosis.FailedCalls;
 import io.roster.server.admin.diagnosis.HealthCalls;
 import io.roster.server.admin.diagnosis.HistoryCalls;
+import io.roster.server.admin.diagnosis.InstanceStates;
 import io.roster.server.admin.drain.DrainCalls;
 import io.roster.server.admin.drain.PropagationCalls;
 import io.roster.server.admin.graph.DependencyCalls;
@@ -125,10 +126,14 @@ public final class OperatorFeatures {
                 new DrainCalls(access, registry, decoder, parts.drains, isMigrating, propagation, callers, workers);
         var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
-        var explanations = new Explanations(registry, access, fanouts, results, addresses, dns, workers);
+        var states = new InstanceStates(registry, results, others, workers);
+        var explanations = new Explanations(registry, access, fanouts, results, states, addresses, dns, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);
         return new Calls(
-                List.of(operatorService(health, propagation, drains), drainsService(drains), diagnosisService(callers)),
+                List.of(
+                        operatorService(health, states, propagation, drains),
+                        drainsService(drains),
+                        diagnosisService(callers)),
                 new ExplainRoute(access, usages, decoder, explanations));
     }
 
@@ -182,13 +187,14 @@ public final class OperatorFeatures {
                 fanouts.all().get(0).loop());
     }
 
-    private ProtectedService operatorService(HealthCalls health, PropagationCalls propagation, DrainCalls drains) {
+    private ProtectedService operatorService(
+            HealthCalls health, InstanceStates states, PropagationCalls propagation, DrainCalls drains) {
         var rejected = new RejectedConfigs(overviewProblems, node.configClients());
         var reports = new ProblemReports(problems, members, fanouts, rejected, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());
         new ServerCalls(access, registry, node.startupGrace(), others, parts.control, reports).addTo(methods);
         new MembershipCalls(access, members, parts.durableLog).addTo(methods);
-        new ServiceCalls(registry, parts.commands, parts.drains, decoder, parts.services).addTo(methods);
+        new ServiceCalls(registry, parts.commands, parts.drains, decoder, parts.services, states).addTo(methods);
         new EvictionCalls(access, registry, parts.commands, decoder, others).addTo(methods);
         health.addTo(methods);
         new ClientCalls(

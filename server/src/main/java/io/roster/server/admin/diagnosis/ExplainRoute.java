@@ -24,10 +24,16 @@ public record ExplainRoute(
 
     private record Fact(String topic, String text, boolean reason) {}
 
-    private record Answer(boolean listed, List<Fact> facts) {
+    private record State(String kind, long sinceMs, String cause) {}
+
+    private record Answer(List<State> states, String traffic, boolean listed, List<Fact> facts) {
 
         static Answer of(ExplainResponse explanation) {
             return new Answer(
+                    explanation.getStatesList().stream()
+                            .map(state -> new State(state.getKind().name(), state.getSinceMs(), state.getCause()))
+                            .toList(),
+                    explanation.getTraffic(),
                     explanation.getListed(),
                     explanation.getFactsList().stream()
                             .map(fact -> new Fact(fact.getTopic(), fact.getText(), fact.getReason()))

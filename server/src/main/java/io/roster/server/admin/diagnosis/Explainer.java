@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.proto.v1.InstanceCheck;
+import io.roster.proto.v1.InstanceState;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
@@ -108,16 +109,19 @@ final class Explainer {
      *
      * @param claims all registrations of {@link #source}
      * @param checks the health checks of its instances
+     * @param states the states of these instances
      * @param others facts that are not part of the list, such as whether the user in question may read the service
      */
-    ExplainResponse explain(List<ClaimView> claims, List<InstanceCheck> checks, List<Fact> others) {
+    ExplainResponse explain(List<ClaimView> claims, List<InstanceCheck> checks, StateTexts states, List<Fact> others) {
         List<ClaimView> own = claims.stream()
                 .filter(claim -> claim.registration().instance().key().equals(key))
                 .toList();
         if (entry == null || own.isEmpty()) {
             add(Topic.REGISTRATION, notRegistered(claims), true);
+            answer.addStates(StateTexts.state(InstanceState.Kind.KIND_NOT_REGISTERED, 0, notRegistered(claims)));
         } else {
             ClaimView newest = own.get(0);
+            answer.addAllStates(states.of(newest));
             registration(newest, entry.facts(), own.size() - 1);
             client(newest);
             health(newest, Iterables.find(checks, check -> check.getInstance().equals(NativeEncoder.key(key)), null));
@@ -128,6 +132,12 @@ final class Explainer {
             zone(entry.facts());
         }
         view(consumer.view(), listing.selected());
+        Sentence traffic = others.stream()
+                .filter(Fact::getReason)
+                .findFirst()
+                .map(fact -> ListingText.NOT_RECEIVED.of(Sentences.decode(fact.getText(), fact.getCodedText())))
+                .orElseGet(() -> TrafficTexts.of(listing, entry));
+        Sentences.set(traffic, answer::setTraffic, answer::setCodedTraffic);
         return answer.addAllFacts(others)
                 .setListed(
                         entry != null && entry.seen() != null && others.stream().noneMatch(Fact::getReason))
@@ -216,6 +226,11 @@ final class Explainer {
         } else if (claim.client() instanceof ConnectionBasedClient stream && stream.disconnectedAtMs() != null) {
             long lostMs = nowMs - stream.disconnectedAtMs();
             add(Topic.CLIENT, ListingText.STREAM_BROKEN.of(lostMs, stream.gracePeriodMs()), false);
+        } else if (claim.client() instanceof RemoteClient remote) {
+            add(
+                    Topic.CLIENT,
+                    ListingText.CLIENT_ON_OTHER_SERVER.of(remote.home().member()),
+                    false);
         } else {
             add(Topic.CLIENT, ListingText.CLIENT_CONNECTED.of(), false);
         }
@@ -233,12 +248,11 @@ final class Explainer {
             Sentence result = !check.hasLastResult()
                     ? ListingText.NO_CHECK_RESULT.of()
                     : ListingText.CHECK_RESULT.of(
-                            check.getLastResult().getDetail(),
-                            check.getLastResult().getAgoMs());
+                            CheckTexts.result(check), check.getLastResult().getAgoMs());
             Template state = check.getHealthy() ? ListingText.CHECK_PASSING : ListingText.CHECK_FAILING;
             add(
                     Topic.HEALTH,
-                    state.of(check.getCheck(), check.getSkipped().isEmpty() ? result : check.getSkipped()),
+                    state.of(CheckTexts.schedule(check), check.getSkipped().isEmpty() ? result : check.getSkipped()),
                     isObstacle && !check.getHealthy());
         } else if (newest.isFailing()) {
             add(Topic.HEALTH, ListingText.UNHEALTHY_BY_CHECK.of(), isObstacle);
@@ -307,14 +321,18 @@ final class Explainer {
             add(Topic.VIEW, ListingText.VIEW_CLUSTERS.of(String.join(", ", view.clusters())), true);
         }
         if (view.healthyOnly() || is(Reason.PROTECTED)) {
-            Template state = selected.isProtected() ? ListingText.THRESHOLD_APPLIES : ListingText.ABOVE_THRESHOLD;
-            add(
-                    Topic.PROTECTION_THRESHOLD,
-                    state.of(
-                            selected.healthy(),
-                            selected.total(),
-                            listing.source().settings().protectionThreshold()),
-                    false);
+            add(Topic.PROTECTION_THRESHOLD, protection(selected), false);
         }
+    }
+
+    private Sentence protection(SelectedInstances selected) {
+        double threshold = listing.source().settings().protectionThreshold();
+        if (threshold == 0) {
+            return selected.isProtected()
+                    ? ListingText.LAST_RESORT.of()
+                    : ListingText.NO_THRESHOLD.of(selected.healthy(), selected.total());
+        }
+        Template state = selected.isProtected() ? ListingText.THRESHOLD_APPLIES : ListingText.ABOVE_THRESHOLD;
+        return state.of(selected.healthy(), selected.total(), threshold);
     }
 }

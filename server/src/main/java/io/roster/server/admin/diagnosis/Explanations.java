@@ -4,6 +4,7 @@ package io.roster.server.admin.diagnosis;
 
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
+import io.roster.proto.v1.InstanceCheck;
 import io.roster.server.admin.diagnosis.Explainer.Topic;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListConsumer;
@@ -36,6 +37,7 @@ public final class Explanations {
     private final AccessControl access;
     private final Fanouts fanouts;
     private final CheckResults results;
+    private final InstanceStates states;
     private final AddressProblems addresses;
     private final Function<ServiceName, Sentence> dns;
     private final Lane lane;
@@ -46,6 +48,7 @@ public final class Explanations {
             AccessControl access,
             Fanouts fanouts,
             CheckResults results,
+            InstanceStates states,
             AddressProblems addresses,
             Function<ServiceName, Sentence> dns,
             Workers workers) {
@@ -53,6 +56,7 @@ public final class Explanations {
         this.access = access;
         this.fanouts = fanouts;
         this.results = results;
+        this.states = states;
         this.addresses = addresses;
         this.dns = dns;
         this.lane = workers.open(EXPLANATIONS);
@@ -85,10 +89,17 @@ public final class Explanations {
                         if (!problem.isEmpty()) {
                             facts.add(0, Explainer.fact(Topic.ADDRESS, problem, false));
                         }
-                        return registry.claims(source)
-                                .thenCombine(checked, (claims, health) -> explainer.explain(claims, health, facts));
+                        return checked.thenCompose(checks -> explain(explainer, checks, facts));
                     });
                 });
+    }
+
+    private CompletableFuture<ExplainResponse> explain(
+            Explainer explainer, List<InstanceCheck> checks, List<Fact> facts) {
+        return registry.claims(explainer.source)
+                .thenCombine(
+                        states.of(explainer.source, checks),
+                        (claims, texts) -> explainer.explain(claims, checks, texts, facts));
     }
 
     /** The consumer in a zone, or at an IP address. A subscriber of this server has its own zone and protocol. */

@@ -177,9 +177,9 @@ public final class DrainCalls {
             if (one.selected().isEmpty()) {
                 throw RegistryException.notFound(selection + " is not registered");
             } else if (!isOneAddress(one.selected())) {
-                throw RegistryException.precondition(
-                        "several hosts have registered the " + selection + " (expected: a listed address, such as "
-                                + one.selected().get(0).key().ip() + ")");
+                throw RegistryException.precondition("several hosts have registered the " + selection
+                        + "; name one by the address that consumers see, such as "
+                        + one.selected().get(0).key().ip());
             }
             return one;
         });
@@ -212,8 +212,8 @@ public final class DrainCalls {
                 .toList();
         List<String> similar = names.stream().limit(Forecast.MAX_NAMED).toList();
         if (all.isEmpty() && !selection.drain().isHeld()) {
-            throw RegistryException.notFound("no instance has the " + selection
-                    + (similar.isEmpty() ? "" : "; similar: \"" + String.join("\", \"", similar) + '"'));
+            throw RegistryException.notFound("no instance matches the " + selection
+                    + (similar.isEmpty() ? "" : "; did you mean \"" + String.join("\", \"", similar) + "\"?"));
         }
         return new Found(all, similar);
     }
@@ -305,7 +305,7 @@ public final class DrainCalls {
         return drains.execute(new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null))
                 .exceptionally(failure -> {
                     throw RegistryException.unavailable(
-                            "the drain is held, but an instance that gets another zone or address would leave it: "
+                            "the drain is in effect, but an instance would escape it by changing its zone or address; repeat the drain. Cause: "
                                     + Futures.cause(failure).getMessage());
                 });
     }
@@ -379,7 +379,7 @@ public final class DrainCalls {
         Set.copyOf(keys).forEach(key -> keys.addAll(registry.instanceNames().controlled(service, key)));
         keys.removeIf(key -> !selection.isAmong(drains.entry(service, key).drains()));
         if (keys.isEmpty()) {
-            throw RegistryException.notFound("no drain of the " + selection + " is in force" + hint(named));
+            throw RegistryException.notFound("there is no active drain of the " + selection + hint(named));
         }
         return Map.of(service, keys);
     }
@@ -387,14 +387,14 @@ public final class DrainCalls {
     /** Why an instance may seem drained although no drain names it. */
     private static String hint(List<InstanceFacts> named) {
         if (!named.isEmpty() && !isOneAddress(named)) {
-            return "; several hosts have registered it (expected: a listed address)";
+            return "; several hosts have registered it, so name one by the address that consumers see";
         }
         boolean hasOverride = named.stream().anyMatch(each -> each.override() != null);
         return named.stream()
                 .flatMap(each -> each.drains().stream())
                 .map(drain -> "; it is drained with the " + drain.selector())
                 .findFirst()
-                .orElse(hasOverride ? "; it has an override, which override --remove ends" : "");
+                .orElse(hasOverride ? "; it has an override, which you can remove with roster override --remove" : "");
     }
 
     private boolean isMigrating(List<Forecast> all) {

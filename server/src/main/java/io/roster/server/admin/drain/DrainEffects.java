@@ -42,7 +42,7 @@ record DrainEffects(Registry registry, Callers callers) {
     private static final int AT_ONCE = 50;
 
     static final ListCallersResponse NOT_ASKED = ListCallersResponse.newBuilder()
-            .setProblem("only those of " + MAX_WITH_CALLERS + " services are listed")
+            .setProblem("consumers are listed only for the " + MAX_WITH_CALLERS + " most affected services")
             .build();
 
     private static final Comparator<ServiceEffect.Builder> WORST_FIRST = Comparator.comparing(
@@ -61,10 +61,11 @@ record DrainEffects(Registry registry, Callers callers) {
                         Collectors.mapping(Forecast::service, Collectors.toList())));
         harmed.remove("");
         if (!harmed.isEmpty()) {
-            throw RegistryException.precondition(harmed.entrySet().stream()
+            throw RegistryException.precondition("nothing was drained, because "
+                    + harmed.entrySet().stream()
                             .map(each -> each.getKey() + " in " + some(each.getValue()))
                             .collect(Collectors.joining("; "))
-                    + "; nothing was drained (expected: force)");
+                    + ". To drain anyway, use --force");
         }
     }
 
@@ -92,8 +93,8 @@ record DrainEffects(Registry registry, Callers callers) {
             unlisted.forEach(each -> worse.add(each.service()));
         }
         if (!worse.isEmpty()) {
-            throw RegistryException.aborted("the effect on " + some(worse)
-                    + " is worse than confirmed; nothing was drained (expected: a new dry run)");
+            throw RegistryException.aborted("nothing was drained, because the effect on " + some(worse)
+                    + " is now worse than in the dry run that you confirmed. Repeat the dry run");
         }
         check(unlisted);
     }
@@ -158,17 +159,17 @@ record DrainEffects(Registry registry, Callers callers) {
             if (keys.contains(each.key().canonical())
                     || each.otherKeys().stream().map(InstanceKey::canonical).anyMatch(keys::contains)) {
                 if (!each.drains().isEmpty()) {
-                    causes.add("drained: another drain has them");
+                    causes.add("drained by another drain");
                 } else if (!each.effective().isEnabled()) {
                     causes.add(
                             each.instance().isEnabled()
-                                    ? "disabled: they have an override"
-                                    : "disabled: they are registered with enabled=false");
+                                    ? "disabled by an override"
+                                    : "disabled (registered with enabled=false)");
                 }
             }
         }
         return causes.entrySet().stream()
-                .map(each -> each.getCount() + " of " + undrained.size() + " instances stay " + each.getElement())
+                .map(each -> "still " + each.getElement() + ": " + each.getCount() + " of " + undrained.size())
                 .collect(Collectors.joining("; "));
     }
 

@@ -100,8 +100,8 @@ public final class PropagationCalls {
                             long published = registry.snapshot(service).revision();
                             SubscriberReport missing = published >= revision
                                     ? SubscriberReport.EMPTY
-                                    : SubscriberReport.unknown(
-                                            "revision " + revision + " was not published; the latest is " + published);
+                                    : SubscriberReport.unknown("revision " + revision
+                                            + " has not been published; the latest is " + published);
                             return message(
                                     registry.snapshot(service), SubscriberReport.sum(List.of(missing, own, others)));
                         });

@@ -153,7 +153,7 @@ public final class EvictionCalls {
     private static @Nullable RegistryException refusal(@Nullable RegistryException own, Answers<Boolean> others) {
         if (!others.failed().isEmpty()) {
             return RegistryException.unavailable(
-                    others.problem() + "; the others have the decision (expected: repeat it)");
+                    others.problem() + "; the other servers have applied the decision. Repeat it to reach all servers");
         }
         if (own == null || own.code() != RegistryException.Code.NOT_FOUND) {
             return own;

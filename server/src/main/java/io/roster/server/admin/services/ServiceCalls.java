@@ -4,6 +4,7 @@ package io.roster.server.admin.services;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
 import io.roster.proto.v1.ListOverridesResponse;
 import io.roster.proto.v1.ListSubscribersResponse;
@@ -16,6 +17,7 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.admin.api.ServiceSummaries;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.admin.diagnosis.InstanceStates;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
@@ -50,18 +52,21 @@ public final class ServiceCalls {
     private final DurableDrains drains;
     private final NativeDecoder decoder;
     private final ServiceOperations services;
+    private final InstanceStates states;
 
     public ServiceCalls(
             Registry registry,
             AuthorizedRegistry commands,
             DurableDrains drains,
             NativeDecoder decoder,
-            ServiceOperations services) {
+            ServiceOperations services,
+            InstanceStates states) {
         this.registry = registry;
         this.commands = commands;
         this.drains = drains;
         this.decoder = decoder;
         this.services = services;
+        this.states = states;
     }
 
     public void addTo(UnaryMethods methods) {
@@ -101,17 +106,7 @@ public final class ServiceCalls {
                             .setProblem(all.problem())
                             .build());
         });
-        methods.later(
-                OperatorGrpc.getListClaimsMethod(),
-                (request, caller) -> services.claims(caller, decoder.service(request.getService()))
-                        .thenApply(all -> ListClaimsResponse.newBuilder()
-                                .addAllClaims(Lists.transform(
-                                        all,
-                                        claim -> ServiceEncoder.claim(
-                                                claim,
-                                                registry.snapshot(
-                                                        claim.registration().service()))))
-                                .build()));
+        methods.later(OperatorGrpc.getListClaimsMethod(), this::listClaims);
         methods.later(
                 OperatorGrpc.getListOverridesMethod(),
                 (request, caller) -> services.overrides(
@@ -119,6 +114,17 @@ public final class ServiceCalls {
                         .thenApply(all -> ListOverridesResponse.newBuilder()
                                 .addAllOverrides(Lists.transform(all, ServiceEncoder::override))
                                 .build()));
+    }
+
+    private CompletableFuture<ListClaimsResponse> listClaims(ListClaimsRequest request, Caller caller) {
+        ServiceName service = decoder.service(request.getService());
+        return services.claims(caller, service)
+                .thenCompose(all -> request.getWithStates()
+                        ? states.encode(service, all)
+                        : CompletableFuture.completedFuture(
+                                Lists.transform(all, claim -> ServiceEncoder.claim(claim, registry.snapshot(service)))))
+                .thenApply(
+                        all -> ListClaimsResponse.newBuilder().addAllClaims(all).build());
     }
 
     /** The outcome is recorded in the audit log. */

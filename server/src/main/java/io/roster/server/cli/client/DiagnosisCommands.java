@@ -73,7 +73,10 @@ final class DiagnosisCommands {
                     + "consumer received that list. Exits with 3 if the cause is not known.")
     static final class Why extends ServerCommand {
 
-        @Parameters(index = "0", paramLabel = "CALLER", description = "The consumer's IP address or application name.")
+        @Parameters(
+                index = "0",
+                paramLabel = "CONSUMER",
+                description = "The consumer's IP address or application name.")
         private String caller = "";
 
         @Parameters(

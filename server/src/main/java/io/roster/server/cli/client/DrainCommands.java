@@ -39,7 +39,7 @@ final class DrainCommands {
                 arity = "0..1",
                 paramLabel = "SERVICE",
                 description =
-                        "The service of one instance. Then -n and -g default to their variables, else to public and DEFAULT_GROUP, and --cluster to that of the address.")
+                        "The service, to drain a single instance. In this form, -n and -g default to ROSTER_NAMESPACE and ROSTER_GROUP, or else to public and DEFAULT_GROUP, and --cluster to the cluster of the address.")
         private String service = "";
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
@@ -64,7 +64,10 @@ final class DrainCommands {
         @Option(names = "--hold", description = "Keep the drain until undrain, also for instances that register later.")
         private boolean isHeld;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why; undrain lists it with your user name.")
+        @Option(
+                names = "--reason",
+                paramLabel = "TEXT",
+                description = "The reason for the drain. explain and undrain show it with your user name.")
         private String reason = "";
 
         @Option(
@@ -72,7 +75,7 @@ final class DrainCommands {
                 paramLabel = "SECONDS",
                 converter = DurationOptions.Seconds.class,
                 defaultValue = "10",
-                description = "How long to wait, 1 to 30. Default: 10.")
+                description = "How many seconds to wait for subscribers, 1 to 30. Default: 10.")
         private int timeoutS;
 
         @Override
@@ -91,7 +94,8 @@ final class DrainCommands {
                 invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
                 dryRun(server, selector, out);
             } else if (!(isSelecting() ? drainAll(server, selector, out) : drainOne(server, selector, out))) {
-                throw new CommandException("not all subscribers know yet; repeat the command to wait again");
+                throw new CommandException(
+                        "the drain is in effect, but not all subscribers have confirmed the new list yet. Repeat the command to wait again");
             }
         }
 
@@ -110,15 +114,15 @@ final class DrainCommands {
             checkDetails(effect.hasDetails());
             PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
             if (effect.getInstances() == 0) {
-                invocation.warn("no instance matches yet; the drain is held for those that register");
+                invocation.warn("no instance matches yet; the drain will apply to those that register later");
             }
             if (effect.getComplete() && !isJson()) {
                 if (effect.getAlreadyDrained() > 0) {
-                    out.println("Already drained: " + effect.getAlreadyDrained() + " of " + effect.getInstances()
-                            + " instances. The undrain below brings them back, too.");
+                    out.println("Instances that were already drained: " + effect.getAlreadyDrained() + " of "
+                            + effect.getInstances() + ". The undrain command below also returns them to traffic.");
                 }
-                out.println(Table.printable(
-                        "All subscribers have the new lists. To undo it: roster undrain " + options(selector)));
+                out.println(Table.printable("Drained. All subscribers have the new lists. To undo it: roster undrain "
+                        + options(selector)));
             }
             return effect.getComplete();
         }
@@ -128,7 +132,7 @@ final class DrainCommands {
             ServiceRef ref = selector.getInstance().getService();
             String callers = isJson() ? "" : DiagnosisCommands.callersOf(server, ref);
             if (!callers.isEmpty()) {
-                out.println(Table.printable("Callers: " + callers));
+                out.println(Table.printable("Consumers: " + callers));
                 out.flush();
             }
             DrainResponse drained = server.operator()
@@ -153,8 +157,9 @@ final class DrainCommands {
             if (isJson()) {
                 out.println(json(drained, true));
             } else if (drained.getPropagation().getComplete()) {
-                out.println("All subscribers have the new list. Let running requests finish, then stop the program.");
-                out.println("To bring it back: roster "
+                out.println(
+                        "Drained. All subscribers have the new list. Let running requests finish, then stop the application.");
+                out.println("To undo it: roster "
                         + (isDrain ? "undrain " + options(selector) : "override " + options(selector) + " --remove"));
             } else {
                 PropagationText.print(drained.getPropagation(), out);
@@ -165,21 +170,21 @@ final class DrainCommands {
         private void checkDetails(boolean areKnown) {
             if (!areKnown && (isHeld || !reason.isEmpty())) {
                 throw new CommandException(
-                        "this server is too old for --hold and --reason, and has drained without them (expected: an upgraded server)");
+                        "the drain is in effect, but this server is too old for --hold and --reason and has ignored them. Upgrade it to use them");
             }
         }
     }
 
     @Command(
             description =
-                    "Ends the drain of an instance, host, zone or application. Without one, lists the active drains.")
+                    "Ends the drain of an instance, host, zone or application. Without arguments, lists the active drains.")
     static final class Undrain extends SelectingCommand {
 
         @Parameters(
                 index = "0",
                 arity = "0..1",
                 paramLabel = "SERVICE",
-                description = "The service of one instance, as for drain.")
+                description = "The service, to undrain a single instance. The defaults are those of drain.")
         private String service = "";
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")

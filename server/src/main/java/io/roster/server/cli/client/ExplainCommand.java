@@ -16,7 +16,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code explain}. */
-@Command(description = "Explains why an instance does or does not get traffic.")
+@Command(
+        description =
+                "Shows the state of an instance with its cause, and whether consumers receive it. For a call that failed earlier, use why.")
 final class ExplainCommand extends ServerCommand {
 
     @Mixin
@@ -27,8 +29,8 @@ final class ExplainCommand extends ServerCommand {
 
     @Option(
             names = "--for",
-            paramLabel = "CALLER",
-            description = "Explain it for the consumers with this IP address, or in this zone.")
+            paramLabel = "CONSUMER",
+            description = "Explain it for one consumer, given by its IP address or its zone.")
     private String caller = "";
 
     @Override
@@ -44,14 +46,32 @@ final class ExplainCommand extends ServerCommand {
         if (isJson()) {
             out.println(json(answer, true));
         } else {
-            out.println(answer.getListed() ? "Consumers get it:" : "Consumers do not get it:");
-            answer.getFactsList()
-                    .forEach(fact ->
-                            out.println((fact.getReason() ? "  ! " : "  - ") + Table.printable(fact.getText())));
+            print(answer, out);
         }
         if (answer.getFactsList().stream()
                 .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"))) {
             throw CommandException.notFound("Instance " + instance.text(key) + " was not found.");
+        }
+    }
+
+    private static void print(ExplainResponse explanation, PrintWriter out) {
+        StateText text = StateText.forReader();
+        // Servers up to 0.4 send only the details.
+        if (explanation.getStatesCount() > 0) {
+            explanation.getStatesList().forEach(state -> out.println(Table.printable(text.of(state))));
+            out.println(Table.printable(explanation.getTraffic()));
+            out.println();
+        }
+        boolean hasObstacle = explanation.getFactsList().stream().anyMatch(ExplainResponse.Fact::getReason);
+        out.println(hasObstacle ? "Details (! marks what keeps traffic away):" : "Details:");
+        for (ExplainResponse.Fact fact : explanation.getFactsList()) {
+            out.println((fact.getReason() ? "  ! " : "  - ") + Table.printable(text.withLocalTimes(fact.getText())));
+        }
+        if (explanation.getStatesCount() == 0) {
+            out.println(
+                    explanation.getListed()
+                            ? "It is in the list that consumers receive."
+                            : "Consumers do not receive it.");
         }
     }
 }

@@ -22,7 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The command {@code instances}. */
-@Command(description = "Lists the instances of a service, including those hidden from consumers.")
+@Command(
+        description =
+                "Lists the instances of a service with their states, including those that consumers do not receive.")
 final class InstancesCommand extends ServerCommand {
 
     @Mixin
@@ -31,8 +33,10 @@ final class InstancesCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) {
         ListClaimsResponse sent = server.operator()
-                .listClaims(
-                        ListClaimsRequest.newBuilder().setService(service.ref()).build());
+                .listClaims(ListClaimsRequest.newBuilder()
+                        .setService(service.ref())
+                        .setWithStates(true)
+                        .build());
         ListClaimsResponse claims = sent.toBuilder()
                 .clearClaims()
                 .addAllClaims(Lists.transform(sent.getClaimsList(), ServiceEncoder::completed))
@@ -47,7 +51,8 @@ final class InstancesCommand extends ServerCommand {
             out.println(json(claims, true));
             return;
         }
-        Table table = new Table("INSTANCE", "CLUSTER", "HEALTHY", "ENABLED", "WEIGHT", "CLIENT", "METADATA");
+        Table table = new Table("INSTANCE", "CLUSTER", "STATE", "WEIGHT", "CLIENT", "METADATA");
+        StateText text = StateText.forReader();
         for (Claim claim : claims.getClaimsList()) {
             Instance instance = claim.getInstance();
             InstanceOverride override = claim.getOverride();
@@ -55,26 +60,34 @@ final class InstancesCommand extends ServerCommand {
                     Text.address(instance.getIp(), instance.getPort())
                             + (claim.getNewest() ? "" : " (hidden by a newer registration)"),
                     instance.getCluster(),
-                    health(claim),
-                    (override.hasEnabled() ? override.getEnabled() : instance.getEnabled()) ? "yes" : "no",
-                    (override.hasWeight() ? override.getWeight() : instance.getWeight())
-                            + (claim.getSlowStartPercent() == 0
-                                    ? ""
-                                    : " (starting: " + claim.getSlowStartPercent() + " %)"),
+                    claim.getStatesCount() == 0
+                            ? stateFromFlags(claim)
+                            : String.join("; ", Lists.transform(claim.getStatesList(), text::of)),
+                    override.hasWeight() ? override.getWeight() : instance.getWeight(),
                     claim.getClientId(),
                     metadata(claim));
         }
         table.print(out);
     }
 
-    private static String health(Claim claim) {
-        return switch (claim.getHealth()) {
-            case HEALTH_HEALTHY -> "yes";
-            case HEALTH_HEARTBEATS_MISSING -> "no (heartbeats are missing)";
-            case HEALTH_CHECK_FAILS -> "no (its health check fails)";
-            case HEALTH_REGISTERED_UNHEALTHY -> "no (registered as unhealthy)";
-            case HEALTH_UNSPECIFIED, UNRECOGNIZED -> claim.getInstance().getHealthy() ? "yes" : "no";
+    /** Servers send no states for a healthy instance, and up to release 0.4 for none. */
+    private static String stateFromFlags(Claim claim) {
+        InstanceOverride override = claim.getOverride();
+        boolean isEnabled = override.hasEnabled()
+                ? override.getEnabled()
+                : claim.getInstance().getEnabled();
+        String health = switch (claim.getHealth()) {
+            case HEALTH_HEALTHY -> "Healthy";
+            case HEALTH_HEARTBEATS_MISSING -> "Unhealthy: its heartbeats stopped";
+            case HEALTH_CHECK_FAILS -> "Unhealthy: its health check failed";
+            case HEALTH_REGISTERED_UNHEALTHY -> "Unhealthy: it is registered as unhealthy";
+            case HEALTH_UNSPECIFIED, UNRECOGNIZED -> claim.getInstance().getHealthy() ? "Healthy" : "Unhealthy";
         };
+        return health
+                + (isEnabled ? "" : "; Disabled")
+                + (claim.getSlowStartPercent() == 0
+                        ? ""
+                        : "; In slow start: " + claim.getSlowStartPercent() + " % of its weight");
     }
 
     private boolean printInherited(Connection server, PrintWriter out) {

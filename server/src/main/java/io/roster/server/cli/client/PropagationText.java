@@ -36,7 +36,7 @@ final class PropagationText {
 
     static void warnOfLost(List<String> members, Invocation invocation) {
         for (String member : members) {
-            invocation.warn("server " + member + " counts as lost, so its subscribers are left out."
+            invocation.warn("server " + member + " is considered lost, so its subscribers are not counted."
                     + " If it still runs, they may have an older list");
         }
     }

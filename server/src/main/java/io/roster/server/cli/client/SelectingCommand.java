@@ -33,20 +33,20 @@ import picocli.CommandLine.Option;
  */
 abstract class SelectingCommand extends ServerCommand {
 
-    static final String IGNORING = "may ignore the empty list and keep calling: ";
+    static final String IGNORING = "these consumers may ignore the empty list and keep calling: ";
     static final String MIGRATING =
-            "a migration is running, and consumers at its source are not counted or waited for; "
+            "a migration is running, and consumers that use the source registry are not counted or waited for; "
                     + "before you stop an instance, make sure that it is disabled there too";
 
     private static final String ALL = "*";
 
-    @Option(names = "--ip", paramLabel = "IP", description = "All instances with this address.")
+    @Option(names = "--ip", paramLabel = "IP", description = "Select all instances with this IP address.")
     private String ip = "";
 
-    @Option(names = "--zone", paramLabel = "ZONE", description = "All instances in this zone.")
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Select all instances in this zone.")
     private String zone = "";
 
-    @Option(names = "--app", paramLabel = "APP", description = "All instances of this application.")
+    @Option(names = "--app", paramLabel = "APP", description = "Select all instances of this application.")
     private String app = "";
 
     @Option(
@@ -100,7 +100,8 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     final RuntimeException whichInstances() {
-        return invocation.wrong("which instances? (expected: SERVICE IP:PORT, or only one of --ip, --zone and --app)");
+        return invocation.wrong(
+                "select the instances with SERVICE IP:PORT, or with exactly one of --ip, --zone and --app");
     }
 
     /** Makes a call with the selector. */
@@ -118,7 +119,7 @@ abstract class SelectingCommand extends ServerCommand {
                 throw selector.hasScoped()
                         ? serverTooOld()
                         : new CommandException(
-                                "this server is too old to do that for one instance; nothing was changed (expected: an upgraded server)");
+                                "nothing was changed: this server is too old to do that for one instance. Upgrade it, or use an upgraded member");
             }
             throw refusal;
         }
@@ -126,7 +127,7 @@ abstract class SelectingCommand extends ServerCommand {
 
     final InstanceSelector selector() {
         if (Stream.of(ip, zone, app).filter(each -> !each.isEmpty()).count() != 1) {
-            throw invocation.wrong("which instances? (expected: one of --ip, --zone and --app)");
+            throw invocation.wrong("select the instances with exactly one of --ip, --zone and --app");
         }
         InstanceSelector.Builder selector = InstanceSelector.newBuilder();
         if (isNarrowed()) {
@@ -177,8 +178,8 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     final CommandException serverTooOld() {
-        return new CommandException("this server is too old to narrow the command with" + options(scope())
-                + "; nothing was changed (expected: an upgraded server)");
+        return new CommandException("nothing was changed: this server is too old to narrow the command with"
+                + options(scope()) + ". Upgrade it, or use an upgraded member");
     }
 
     /** A selector as the commands take it. */
@@ -207,13 +208,13 @@ abstract class SelectingCommand extends ServerCommand {
         return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + quoted(value);
     }
 
-    /** Clients choose the value. Unquoted, a "#" or ";" in it would cut a pasted command off, and "[" begins a pattern. */
+    /** Clients choose the value. Unquoted, a "#" or ";" in it would truncate a pasted command, and "[" begins a pattern. */
     static String quoted(String value) {
         return value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 
     final void print(DrainEffect effect, PrintWriter out) {
-        Table table = new Table("SERVICE", "INSTANCES", "HEALTHY", "AFTERWARDS", "CALLERS", "NOTE");
+        Table table = new Table("SERVICE", "INSTANCES", "HEALTHY", "AFTERWARDS", "CONSUMERS", "NOTE");
         effect.getServicesList()
                 .forEach(each -> table.row(
                         ServiceArgument.text(each.getService()),
@@ -228,12 +229,13 @@ abstract class SelectingCommand extends ServerCommand {
         }
         effect.getSimilarList()
                 .forEach(name -> invocation.warn(
-                        Table.printable("not selected: \"" + name + "\", which differs only in case or blanks")));
+                        Table.printable("not selected: \"" + name + "\", which differs only in case or spaces")));
         if (isJson() || !isSelecting()) {
             return;
         }
         if (effect.getTotal() > effect.getServicesCount()) {
-            out.println("and " + (effect.getTotal() - effect.getServicesCount()) + " more services");
+            int more = effect.getTotal() - effect.getServicesCount();
+            out.println("and " + more + (more == 1 ? " more service" : " more services"));
         }
         DrainScope scope = scope();
         out.println("Scope: "
@@ -257,7 +259,7 @@ abstract class SelectingCommand extends ServerCommand {
     private static String note(ServiceEffect effect) {
         return Stream.of(
                         effect.getProblem().isEmpty() && effect.getBehind() > 0
-                                ? effect.getBehind() + " subscribers lack the new list"
+                                ? "subscribers without the new list: " + effect.getBehind()
                                 : effect.getProblem(),
                         switch (effect.getLoss()) {
                             case LOSS_ALL -> "no healthy instance left";
@@ -267,15 +269,19 @@ abstract class SelectingCommand extends ServerCommand {
                         named("no healthy instance left in cluster ", effect.getEmptiedClustersList()),
                         effect.getUnhealthyListed() == 0
                                 ? ""
-                                : "protection threshold reached: consumers get " + effect.getUnhealthyListed()
-                                        + " unhealthy",
+                                : "protection threshold reached, so consumers get "
+                                        + unhealthy(effect.getUnhealthyListed()),
                         effect.getFallsBackTo().isEmpty()
                                 ? ""
-                                : "consumers get the instances of " + effect.getFallsBackTo(),
+                                : "consumers get the instances of namespace " + effect.getFallsBackTo(),
                         named("inherited by ", effect.getInheritedByList()),
                         named(IGNORING, effect.getIgnoringEmptyListList()))
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    private static String unhealthy(int count) {
+        return count + (count == 1 ? " unhealthy instance" : " unhealthy instances");
     }
 
     private static String named(String text, List<String> names) {

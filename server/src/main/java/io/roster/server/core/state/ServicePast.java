@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import com.google.common.collect.Lists;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceFacts;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The facts of a service at earlier times: the present ones, with the later changes undone. Immutable. */
@@ -65,6 +67,30 @@ public final class ServicePast {
         return level(namespace).changes().stream()
                 .filter(change -> change.atMs() == atMs)
                 .toList();
+    }
+
+    /** The present facts of the service in its own namespace. */
+    public List<InstanceFacts> present() {
+        return level(service.namespace()).present().instances();
+    }
+
+    /**
+     * When one of the {@link #present} instances entered a state that it still has. Returns 0 if the change is
+     * not recorded, or if the instance was registered in that state: it may have had it before a restart.
+     */
+    public long enteredAtMs(InstanceFacts now, Predicate<InstanceFacts> state) {
+        if (!state.test(now)) {
+            return 0;
+        }
+        for (FactChange change : Lists.reverse(level(service.namespace()).changes())) {
+            if (change instanceof FactChange.OfInstance one && one.key().equals(now.key())) {
+                InstanceFacts before = one.before();
+                if (before == null || !state.test(before)) {
+                    return before == null ? 0 : one.atMs();
+                }
+            }
+        }
+        return 0;
     }
 
     /** The facts after all changes up to a known time. */

@@ -10,7 +10,7 @@ public record WarmUpInterceptor(long warmUpMs) implements HealthCheckInterceptor
         long receivingMs = task.nowMs() - task.receivingSinceMs();
         return receivingMs >= warmUpMs
                 ? InterceptResult.RUN
-                : InterceptResult.skip(
-                        "the server has received heartbeats for only " + receivingMs + " of " + warmUpMs + " ms");
+                : InterceptResult.skip("the server has been receiving heartbeats for only " + receivingMs
+                        + " of the required " + warmUpMs + " ms");
     }
 }

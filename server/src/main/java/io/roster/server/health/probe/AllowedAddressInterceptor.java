@@ -11,7 +11,7 @@ import io.roster.server.health.heartbeat.InterceptResult;
 record AllowedAddressInterceptor(CheckedNetworks networks) implements HealthCheckInterceptor {
 
     private static final InterceptResult FORBIDDEN = InterceptResult.skip(
-            "not checked, because checked-networks does not allow the server to connect to this address");
+            "not checked, because --checked-networks does not allow the server to connect to this address");
 
     @Override
     public InterceptResult intercept(HealthCheckTask task) {

@@ -107,7 +107,7 @@ final class FirstConnections {
         try {
             connect(client, attempt);
         } catch (RuntimeException failure) {
-            log.error("the server cannot connect to the instances of {}; the other clients follow", client, failure);
+            log.error("could not probe the instances of {}; continuing with the other clients", client, failure);
         }
     }
 

@@ -66,7 +66,7 @@ final class HealthUpdater {
                             target.isChanging = false;
                             if (second.outcome() == Outcome.PASSED) {
                                 log.info(
-                                        "instance {} of {} stays healthy: it fails here ({}), but another server reaches it",
+                                        "instance {} of {} stays healthy: its health check fails from this server ({}), but passes from another",
                                         target.key,
                                         target.service,
                                         result.detail());

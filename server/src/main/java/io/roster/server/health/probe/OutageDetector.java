@@ -61,13 +61,15 @@ final class OutageDetector {
         if (isLikely && !wasLikely) {
             sinceMs = nowMs;
             log.warn(
-                    "{} of {} checked instances do not answer any more: the network of this server may be down. They stay"
-                            + " healthy for at most {} ms",
+                    "{} of {} checked instances have stopped responding, so this server's network may be down. They stay healthy for at most {} ms",
                     silent,
                     answering + silent,
                     limits.windowMs());
         } else if (wasLikely && !isLikely) {
-            log.warn("{} of {} checked instances answer: their health may change again", answering, answering + silent);
+            log.warn(
+                    "{} of {} checked instances are responding, so health check timeouts count again",
+                    answering,
+                    answering + silent);
         }
     }
 

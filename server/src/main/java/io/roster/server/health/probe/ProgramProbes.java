@@ -115,7 +115,7 @@ final class ProgramProbes {
         } else {
             size = FIRST_ROUND;
             log.info(
-                    "only {} of {} lost clients have crashed: the server does not connect to {} others",
+                    "only {} of {} lost clients have crashed, so the server does not probe the remaining {}",
                     ended,
                     answered,
                     waiting.size());
