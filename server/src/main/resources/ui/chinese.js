@@ -20,8 +20,6 @@ export const chinese = {
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',
   'A rollout is running in the target. End it before you copy.': '目标正在进行金丝雀发布，请先结束再复制。',
-  'A rule of this service replaces {0} by the address from which its client connects, now {1}.':
-    '此服务的一条规则会把 {0} 替换为其客户端的连接地址，当前为 {1}。',
   'A secret cannot be decrypted': '密文无法解密',
   'A server has just started. Some subscribers may not have reconnected yet.':
     '有服务器刚刚启动，部分订阅者可能尚未重新连接。',
@@ -41,6 +39,10 @@ export const chinese = {
   'Affected consumers': '受影响的消费者',
   'Affected consumers: {0}.': '受影响的消费者：{0}。',
   'All changes': '全部修改',
+  'Details': '详情',
+  'Disabled': '已禁用',
+  'Disconnected': '已断开连接',
+  'Drained': '已摘除流量',
   'Healthy afterwards': '操作后健康实例',
   'Alive': '存活',
   'All listeners get this content at once.': '所有监听者将立即收到此内容。',
@@ -57,10 +59,19 @@ export const chinese = {
   'Another version was published after you began your draft.': '你开始编辑草稿后，已发布了另一个版本。',
   'Application': '应用',
   'Application {0}': '应用 {0}',
+  'In slow start': '预热中',
+  'No subscriber and no query for {0}. Usage before the last server start is not known.':
+    '{0} 内没有订阅者，也没有查询。服务器上次启动之前的使用情况未知。',
+  'Not registered': '未注册',
+  'State of {0}': '{0} 的状态',
   'The instances of clients that have not yet reconnected to another server are removed until they do. Do this only if those clients are down too.':
     '尚未重连到其他服务器的客户端，其实例会被移除，直到重连为止。仅当这些客户端也已停止时才执行此操作。',
   'Applications that use it are rejected at once.': '使用它的应用将立即被拒绝。',
   'Applied: {0}.': '已生效：{0}。',
+  'This adds an address rule to the service. The rule replaces {0} with the address that the client connects from, currently {1}.':
+    '将为此服务添加一条地址规则，把 {0} 替换为客户端的连接来源地址（当前为 {1}）。',
+  'Unhealthy': '不健康',
+  'Unknown state': '未知状态',
   'Use the arrow keys to go to a service, and Enter to open it.': '用方向键在服务间移动，按回车键进入。',
   'Asked {0} of {1} {1|client|clients} to cut over.': '已请求 {1} 个客户端中的 {0} 个切换到这里。',
   'Asked {0} of {1} {1|client|clients} to return to the source registry.':
@@ -116,8 +127,6 @@ export const chinese = {
   'Consumers get these instances again.': '消费者将重新获得这些实例。',
   'Consumers lose {0} {0|instance|instances} at once.': '消费者将立即失去 {0} 个实例。',
   'Consumers stop calling these instances at once.': '消费者会立即停止调用这些实例。',
-  'Consumers that ask only for healthy instances do not get it.': '只订阅健康实例的消费者看不到它。',
-  'Consumers that ask only for healthy instances get it.': '只订阅健康实例的消费者可以看到它。',
   'Consumers that only query, such as DNS clients, are not shown.': '不显示只查询的消费者（如 DNS 客户端）。',
   'Content': '内容',
   'Content for the clients that a rule selects. It stays until you end it.':
@@ -293,6 +302,7 @@ export const chinese = {
   'Left out: the subscribers of lost servers ({0}). If these servers still run, their subscribers may have an older list.':
     '未包含已失联服务器（{0}）上的订阅者。如果这些服务器仍在运行，其订阅者可能仍持有旧列表。',
   'Left out: {0}': '已忽略：{0}',
+  'Weight 0': '权重为 0',
   'left out': '忽略',
   'For a database, dump only the tables config_info and tenant_info.':
     '若为数据库，请只转储 config_info 和 tenant_info 表。',
@@ -359,12 +369,11 @@ export const chinese = {
   'No problems.': '没有问题。',
   'No row matches the filter.': '没有符合筛选条件的行。',
   'No service, address or configuration name matches.': '没有匹配的服务、地址或配置名称。',
-  'No subscriber and no query for {0}. The servers do not know what was before their start.':
-    '{0} 内没有订阅者，也没有查询。服务器不知道其启动之前的情况。',
   'No subscribers.': '没有订阅者。',
   'None.': '无。',
   'Not applied: the effect has changed. Check it and confirm again.': '未执行：影响已变化。请检查后重新确认。',
   'Not complete yet. Subscribers without the new list: {0}.': '尚未完成。尚未收到新列表的订阅者：{0}。',
+  'since {0}: {1}': '自 {0} 起：{1}',
   '{0} is not selected. Its name differs only in case or spaces.': '未选中 {0}，它仅在大小写或空格上不同。',
   'Not shown: {0}': '未显示：{0}',
   'Nothing is published in {0}.': '{0} 中尚未发布内容。',
@@ -676,7 +685,6 @@ export const chinese = {
   'Who': '操作者',
   'Who gets it': '发布范围',
   'Why did a call fail?': '调用为何失败？',
-  'Why do consumers get {0}, or not?': '消费者为什么能（或不能）看到 {0}？',
   'With curl:': '使用 curl：',
   'With revision': '对比版本',
   'You may not read it there.': '你无权读取该命名空间中的内容。',
@@ -739,7 +747,6 @@ export const chinese = {
   'differs': '不同',
   'disabled': '已禁用',
   'done': '已完成',
-  'drained': '已摘除流量',
   'drained instances: {0}': '已摘除流量的实例：{0}',
   'drained or disabled': '已摘除流量或禁用',
   'dry run: {0} → {1} healthy': '试运行：健康实例 {0} → {1}',
@@ -866,6 +873,7 @@ export const chinese = {
   '{0} in namespace {1}': '{0}（命名空间 {1}）',
   'Not cut over: {0}.': '{0} 个未切换。',
   '{0} in {1}': '{1}：{0}',
+  '{0} since {1}: {2}': '{0}（自 {1} 起）：{2}',
   '{0} {0|instance|instances} at {1}:': '{1} 时有 {0} 个实例：',
   '{0} is selected in several namespaces. Select one of them.': '在多个命名空间中选择了 {0}，请只选其一。',
   '{0} min': '{0} 分钟',
