@@ -40,7 +40,7 @@ const reason = 'its weight is 0 {0} $1';
 assert.ifError((await call('Drains/Drain', { selector: { ip: instance.ip }, reason, force: true })).text);
 const { facts } = await call('Operator/Explain', { service: { name: 'orders' }, instance });
 const lines = await Promise.all(facts.map(shown));
-assert.ok(lines.some((line) => line.startsWith('它已被摘流') && line.endsWith(`：${reason}`)), String(lines));
+assert.ok(lines.some((line) => line.startsWith('它已被摘除流量') && line.endsWith(`：${reason}`)), String(lines));
 
 const key = { dataId: 'missing.json' };
 assert.match(await shown(await call('Config/Get', { key })), /^配置 \S*missing.json 不存在$/);

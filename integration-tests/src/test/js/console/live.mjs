@@ -37,7 +37,7 @@ await see(/All subscribers have the new list/);
 assert.equal(await listed(), 10);
 await click('Close');
 await click('Explain: 10.0.0.1:8080');
-await see('Consumers that ask only for healthy instances do not get it.');
+await see('Consumers do not receive it, because it is drained.');
 await page.keyboard.press('Escape');
 await page.getByRole('tab', { name: 'Recent changes' }).click();
 await see('changed by an operator');

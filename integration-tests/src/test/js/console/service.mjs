@@ -36,6 +36,7 @@ await see('registered as unhealthy');
 assert.deepEqual(await page.locator('tbody strong').allTextContents(),
   [7, 1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 12].map((i) => `10.0.0.${i}:8080`));
 await press(page, 'Explain: 10.0.0.7:8080');
+await dialog.getByText('Unhealthy: it is registered as unhealthy').waitFor();
 assert.equal(await dialog.getByRole('listitem').first().innerText(), 'it is registered as unhealthy');
 await page.keyboard.press('Escape');
 await hasFocus('Explain');

@@ -23,11 +23,11 @@ await click('Save');
 await page.getByRole('alert').waitFor({ state: 'detached' });
 await page.getByRole('tab', { name: 'Instances' }).click();
 await register('orders', '10.0.0.2', { zone: 'b' });
-await see('starting: 20 %');
+await see('20 % of its weight');
 await page.getByRole('button', { name: 'Explain' }).last().click();
 await page.getByLabel('Zone or IP address of the consumer').fill('a');
 await page.getByRole('dialog').getByRole('button', { name: 'Explain' }).click();
-await see('so its consumers get no others');
+await see('receive only instances of their own zone');
 await shot('rules');
 await click('Close');
 
@@ -77,13 +77,13 @@ await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
 await page.getByLabel('Called instance').fill('10.0.0.2:8080');
 await click('Explain');
 await see('the instance left traffic: it is drained');
-await see('no record of a subscription');
+await see('a record of a subscription');
 // It registers another address than the one at which it listens.
 const program = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
 await once(program, 'listening');
 const { port } = program.address();
 await http('POST', '/nacos/v1/ns/instance', { serviceName: 'mail', ip: '127.0.0.8', port, metadata: '{"preserved.ip.delete.timeout":"3600000"}' });
-const hint = page.getByText(`it accepts no connection, but 127.0.0.1:${port} does`);
+const hint = page.getByText(`but can connect to 127.0.0.1:${port}`);
 for (const end = Date.now() + EVENT; !await hint.count() && Date.now() < end; await page.waitForTimeout(200)) {
   await click('Check again: Addresses that may be wrong');
 }
@@ -95,7 +95,7 @@ assert.equal(await hint.count(), 0);
 await page.getByLabel('Consumer: IP address').fill('10.9.9.9');
 await page.getByLabel('Called instance').fill('10.0.0.2:8080');
 await click('Explain');
-await see('no recent list has had 10.0.0.2:8080');
+await see('10.0.0.2:8080 is not in any recent instance list');
 await selectNamespace('public');
 await confirm(`Correct 127.0.0.8:${port}`, 'Correct');
 await hint.waitFor({ state: 'detached' });

@@ -75,7 +75,7 @@ class CommandsIT {
             provider.registerInstance("orders", "10.0.0.1", 8080);
             consumer.subscribe("orders", change -> {});
             assertThat(ok(server, "services")).containsPattern("public +DEFAULT_GROUP +orders +1 +1");
-            assertThat(ok(server, "instances", "orders")).containsPattern("10\\.0\\.0\\.1:8080 +DEFAULT +yes +yes");
+            assertThat(ok(server, "instances", "orders")).containsPattern("10\\.0\\.0\\.1:8080 +DEFAULT +Healthy");
             assertThat(ok(server, "clients")).contains("shop", "basket");
             assertThat(ok(server, "search", "10.0.0.1")).containsPattern("orders +1 of 1 +10\\.0\\.0\\.1:8080 +shop");
             assertThat(ok(server, "status")).containsPattern("Instances +1 healthy");
@@ -97,7 +97,7 @@ class CommandsIT {
             } finally {
                 watch.destroy();
             }
-            assertThat(ok(server, "explain", "orders", "10.0.0.1:8080")).startsWith("Consumers do not get it:");
+            assertThat(ok(server, "explain", "orders", "10.0.0.1:8080")).contains("Consumers do not receive it");
             assertThat(ok(server, "search", "--problems")).containsPattern("shop +disabled");
             assertThat(ok(server, "changes", "orders")).containsPattern("disabled +overridden");
             ok(server, "override", "orders", "10.0.0.1:8080", "--remove");

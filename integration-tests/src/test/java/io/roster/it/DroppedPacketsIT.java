@@ -104,7 +104,7 @@ class DroppedPacketsIT {
         awaitHealth(true);
         assertThat(inNetwork("ip", "addr", "del", TARGET + "/32", "dev", "lo")).isEmpty();
         awaitHealth(false);
-        assertThat(request("GET", "/v1/roster/explain?" + INSTANCE)).contains("no response within 500 ms");
+        assertThat(request("GET", "/v1/roster/explain?" + INSTANCE)).contains("timed out after 500 ms");
         assertThat(inNetwork("ip", "addr", "add", TARGET + "/32", "dev", "lo")).isEmpty();
         awaitHealth(true);
     }

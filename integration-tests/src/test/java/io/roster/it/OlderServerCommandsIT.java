@@ -26,7 +26,8 @@ class OlderServerCommandsIT {
             ProgramHome.PROGRAMS.resolve("released-servers/0.3.jar").toAbsolutePath();
     private static final List<String> NAMESPACES = List.of("prod", "test");
     private static final String DRAIN = "drain --app billing -n test --force";
-    private static final String TOO_OLD = "too old to narrow the command with -n test; nothing was changed";
+    private static final String TOO_OLD =
+            "nothing was changed: this server is too old to narrow the command with -n test";
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

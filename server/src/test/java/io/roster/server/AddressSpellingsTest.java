@@ -188,8 +188,8 @@ class AddressSpellingsTest extends Sites {
         EXPLAIN_AND_WHY {
             @Override
             void check(Case it) {
-                assertThat(it.start().run("explain $S $A")).contains("Consumers get it");
-                assertThat(it.run("why 127.0.0.1 $A")).contains(it.service).doesNotContain("a rule gave it");
+                assertThat(it.start().run("explain $S $A")).contains("Consumers receive it");
+                assertThat(it.run("why 127.0.0.1 $A")).contains(it.service).doesNotContain("rule gave it");
             }
         },
         PRINTED_ADDRESS {

@@ -156,8 +156,8 @@ class DiagnosisTest extends Sites {
                 .contains("future");
 
         leaving.deregisters("orders").join();
-        assertThat(roster(3, "why shopp 127.0.0.11:80")).contains("no record");
-        assertThat(roster(1, "why shop 127.0.0.77:80")).contains("no recent list");
+        assertThat(roster(3, "why shopp 127.0.0.11:80")).contains("has a record");
+        assertThat(roster(1, "why shop 127.0.0.77:80")).contains("not in any recent");
     }
 
     @Test
@@ -227,8 +227,8 @@ class DiagnosisTest extends Sites {
 
         roster(0, "drain --ip 127.0.0.9 --force --reason kernel");
         assertThat(roster(0, "explain orders 127.0.0.9:81"))
-                .contains("do not get it", "! it is drained", "127.0.0.1", "kernel")
-                .doesNotContain("an operator has set");
+                .contains("do not receive it", "! it is drained", "127.0.0.1", "kernel")
+                .doesNotContain("an override sets");
     }
 
     @Test
@@ -238,8 +238,9 @@ class DiagnosisTest extends Sites {
                 .registers("orders", Instance.newBuilder().setIp("127.17.0.2").setPort(80));
         program(31, "shop").subscribes("orders");
 
-        assertThat(roster(0, "explain orders 127.17.0.2:80")).contains("Consumers get it", "127.17.0.2 by 127.0.0.11");
-        assertThat(roster(0, "why shop 127.17.0.2:80")).contains("a rule gave it the address 127.0.0.11");
+        assertThat(roster(0, "explain orders 127.17.0.2:80"))
+                .contains("Consumers receive it", "127.17.0.2 by 127.0.0.11");
+        assertThat(roster(0, "why shop 127.17.0.2:80")).contains("an address rule gave it the address 127.0.0.11");
     }
 
     @Test
@@ -260,7 +261,7 @@ class DiagnosisTest extends Sites {
         String instance = " orders http://127.0.0.9:80/a";
         roster(0, "register" + instance + " --cluster BJ --metadata roster.check=none");
         program(31, "shop").subscribes("orders");
-        assertThat(roster(0, "explain" + instance)).startsWith("Consumers get it");
+        assertThat(roster(0, "explain" + instance)).contains("Consumers receive it");
         assertThat(roster(0, "why 127.0.0.31:5000 http://127.0.0.9:80")).contains("was in the list");
 
         for (String command : List.of("override --enabled false", "drain")) {

@@ -99,7 +99,7 @@ class DrainScopeTest {
         assertThat(drained()).isEqualTo(selected);
 
         assertThat(run("admin", "drain --force " + options.replaceAll(" -.*", "")))
-                .contains("Already drained: " + selected.size() + " of 5");
+                .contains("already drained: " + selected.size() + " of 5");
         assertThat(run("admin", drain.replaceAll("(?s).*To undo it: roster (\\V*).*", "$1")))
                 .contains(line);
         assertThat(drained())
@@ -128,7 +128,7 @@ class DrainScopeTest {
     @Test
     void anInheritedInstanceIsDrainedOnlyInItsOwnNamespace() {
         assertThat(run("admin", "drain --zone x -n preview --force"))
-                .contains("no instance has the zone x in namespace preview");
+                .contains("no instance matches the zone x in namespace preview");
         assertThat(site.ports("preview/billing")).containsExactly(1);
 
         run("admin", "drain --zone x -n prod --force");
@@ -141,7 +141,7 @@ class DrainScopeTest {
         site.register("prod/mail", Site.instance(3).setIp("127.0.0.7"));
         site.register("preview/mail", Site.instance(4).setIp("127.0.0.7"));
 
-        assertThat(run("admin", "drain --app mail -n preview")).contains("expected: force");
+        assertThat(run("admin", "drain --app mail -n preview")).contains("use --force");
         run("admin", "drain --app mail -n preview --force");
         site.awaitPorts("preview/mail", 3);
 
@@ -164,8 +164,8 @@ class DrainScopeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         drain --app billing -n test                                            | would be left in test/
-        drain --force --app billing -n tset                                    | no instance has
-        drain --force --app PAY@@billing -n test                               | no instance has
+        drain --force --app billing -n tset                                    | no instance matches
+        drain --force --app PAY@@billing -n test                               | no instance matches
         drain PAY@@billing 127.0.0.9:1 -n test                                 | no @@
         drain --force --app billing -n test,prod                               | invalid argument: namespace
         drain --force --app billing -g PAY@@billing                            | invalid argument: group

@@ -89,7 +89,7 @@ class DrainTest {
         assertThat(site.ports("kept")).containsExactly(1);
         assertThat(run(0, "undrain")).containsPattern("--zone k +5");
 
-        assertThat(run(0, "undrain --zone k")).contains("1 of 5 instances stay drained", "an override");
+        assertThat(run(0, "undrain --zone k")).contains("still drained by another drain: 1 of 5", "an override");
 
         assertThat(site.ports("kept")).containsExactly(1, 2, 5, 6);
         assertThat(site.list("kept").get(1).getWeight()).isEqualTo(3);
@@ -170,7 +170,8 @@ class DrainTest {
         site.inherit("below", "above");
         assertThat(run(0, "service set s -n below --same-zone 1")).contains("the rules of namespace above apply");
         register("below/s", "kid");
-        assertThat(run(3, "drain --zone kid -n below --dry-run")).contains("consumers get the instances of above");
+        assertThat(run(3, "drain --zone kid -n below --dry-run"))
+                .contains("consumers get the instances of namespace above");
     }
 
     @Test
@@ -238,7 +239,7 @@ class DrainTest {
         site.register("guarded", Site.instance(4).setHealthy(false));
         nacos("PUT", "service?serviceName=guarded&protectThreshold=0.7");
         assertThat(run(3, "drain --zone g --dry-run")).contains("consumers get 1 unhealthy");
-        assertThat(run(1, "drain --zone g")).contains("protection threshold", "expected: force");
+        assertThat(run(1, "drain --zone g")).contains("protection threshold", "use --force");
         assertThat(site.ports("guarded")).hasSize(4);
     }
 
@@ -259,7 +260,7 @@ class DrainTest {
                 .next();
 
         run(3, "drain --zone sh --dry-run");
-        assertThat(run(1, "drain --zone sh")).contains("subscribers of cluster sh", "expected: force");
+        assertThat(run(1, "drain --zone sh")).contains("subscribers of cluster sh", "use --force");
         run(0, "drain --zone bj");
     }
 
@@ -280,7 +281,7 @@ class DrainTest {
     void zonesThatDifferOnlyInCaseOrBlanksAreNamed() {
         register("spelled", "hz", "HZ", "hz ");
         assertThat(run(0, "drain --zone hz")).contains("not selected: \"HZ\"", "not selected: \"hz \"");
-        assertThat(run(1, "drain --zone Hz")).contains("no instance has the zone Hz", "\"HZ\"");
+        assertThat(run(1, "drain --zone Hz")).contains("no instance matches the zone Hz", "\"HZ\"");
     }
 
     @ParameterizedTest
@@ -297,7 +298,7 @@ class DrainTest {
         String stale = confirmedDrain(name);
         run(0, colleague);
 
-        assertThat(run(1, stale)).contains(name + " is worse than confirmed");
+        assertThat(run(1, stale)).contains(name + " is now worse than in the dry run");
         assertThat(site.list(name + "-unused")).hasSize(1);
 
         String current = confirmedDrain(name);

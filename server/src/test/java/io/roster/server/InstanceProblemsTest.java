@@ -28,12 +28,13 @@ class InstanceProblemsTest extends Sites {
         Site.eventually(
                 () -> assertThat(site.list("checked").get(0).getHealthy()).isFalse());
 
-        assertThat(site.roster("instances", "checked")).contains(" no (its health check fails) ");
+        assertThat(site.roster("instances", "checked"))
+                .containsPattern("Unhealthy since .*: TCP connect to port \\d+ failed: connection refused");
         assertThat(site.roster("instances", "checked", "-o", "json"))
                 .contains("\"healthy\":false", "\"health\":\"HEALTH_CHECK_FAILS\"", "\"registeredHealthy\":true");
         assertThat(site.roster("instances", "orders"))
-                .containsPattern(":80 +DEFAULT +no \\(registered as unhealthy\\)")
-                .containsPattern(":81 +DEFAULT +yes");
+                .containsPattern(":80 +DEFAULT +Unhealthy: it is registered as unhealthy")
+                .containsPattern(":81 +DEFAULT +Healthy");
     }
 
     @Test

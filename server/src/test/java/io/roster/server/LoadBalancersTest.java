@@ -91,7 +91,7 @@ class LoadBalancersTest extends Sites {
         assertThat(endpoints()).hasSize(5);
         assertThat(weightsOfLocalities()).containsExactly(1_000_000, 4_000_000);
         assertThat(site.roster("explain", "orders", "127.0.0.9:2", "--for", CONSUMER))
-                .contains("Consumers do not get it", "! it is registered as unhealthy");
+                .contains("do not receive it", "! it is registered as unhealthy");
     }
 
     @Test
@@ -116,9 +116,9 @@ class LoadBalancersTest extends Sites {
 
         assertThat(endpoints()).containsExactly("127.0.0.9:1");
         assertThat(site.roster("explain", "orders", Text.address(ip, port)))
-                .contains("Consumers get it", "- xDS leaves it out: " + reason);
+                .contains("Consumers receive it", "- xDS leaves it out: " + reason);
         assertThat(site.roster("explain", "orders", Text.address(ip, port), "--for", CONSUMER))
-                .contains("Consumers do not get it", "! xDS leaves it out: " + reason, "zone a has 0 healthy");
+                .contains("do not receive it", "! xDS leaves it out: " + reason, "healthy there: 0");
         assertThat(site.roster("explain", "orders", "127.0.0.9:1")).doesNotContain("leaves it out");
     }
 

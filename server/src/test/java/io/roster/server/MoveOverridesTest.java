@@ -135,7 +135,7 @@ class MoveOverridesTest extends Sites {
                         .undrain(UndrainRequest.newBuilder().setSelector(host).build())
                         .getServicesList())
                 .extracting(ServiceEffect::getProblem)
-                .containsExactly("1 of 1 instances stay disabled: they are registered with enabled=false", "");
+                .containsExactly("still disabled (registered with enabled=false): 1 of 1", "");
         assertThat(here.ports("db")).containsExactly(2);
         there.awaitPorts("web", 1);
     }

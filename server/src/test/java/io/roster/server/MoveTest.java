@@ -87,7 +87,7 @@ class MoveTest extends Sites {
                                 .setInstance(key(1))
                                 .build())
                         .toString())
-                .contains("it is a copy of an instance of nacos://");
+                .contains("it is synchronized from the source registry nacos://");
         eventually(() -> assertThat(here.status())
                 .extracting(MoveStatus::getClientsThere, MoveStatus::getClientsHere)
                 .containsExactly(1, 1));

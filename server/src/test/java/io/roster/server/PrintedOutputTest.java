@@ -238,6 +238,7 @@ class PrintedOutputTest extends Sites {
                 .map(line -> line.replaceAll("(\\d{4}-\\d\\d-\\d\\dT)?\\d\\d:\\d\\d:\\d\\d[.\\dZ]*", "TIME")
                         .replaceAll("\\b\\d+ (ms|s|min)\\b", "DURATION")
                         .replaceAll(":\\d{4,5}\\b", ":PORT")
+                        .replaceAll(" since (\\d{4}-\\d\\d-\\d\\d )?\\d\\d:\\d\\d:", " since TIME:")
                         .replaceAll(" +", " "))
                 .toList();
     }

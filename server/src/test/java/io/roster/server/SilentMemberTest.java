@@ -89,7 +89,7 @@ class SilentMemberTest extends Sites {
     private void assertThatDrainsSucceed(Site asked) {
         for (String drain : DRAINS) {
             assertThat(drain(asked, drain + " --json"))
-                    .contains("warning: server " + silent + " counts as lost", '"' + silent + '"')
+                    .contains("warning: server " + silent + " is considered lost", '"' + silent + '"')
                     .endsWith("exit 0");
         }
     }

@@ -191,7 +191,7 @@ class TrafficTest extends Sites {
                                         .setPort(80))
                                 .build())
                         .toString())
-                .contains("accepts no connection", "ADDRESS_UNREACHABLE"));
+                .contains("cannot connect to this address", "ADDRESS_UNREACHABLE"));
         caller.holdsReceiptsBack();
 
         CompletableFuture<Reply> answer = provider.deregisters("orders");
@@ -215,7 +215,7 @@ class TrafficTest extends Sites {
         assertThat(why(asked, "shop", "127.0.0.11", 1).getVerdict()).isEqualTo(Verdict.VERDICT_UNSPECIFIED);
         assertRefused(
                 Status.Code.NOT_FOUND,
-                "no recent list has had 127.0.0.77:80",
+                "127.0.0.77:80 is not in any recent instance list",
                 () -> why(asked, "shop", "127.0.0.77", 0));
     }
 
@@ -288,7 +288,7 @@ class TrafficTest extends Sites {
 
         assertRefused(
                 Status.Code.FAILED_PRECONDITION,
-                "and 240 more; nothing was drained",
+                "and 240 more. To drain anyway",
                 () -> site.drains().drain(drain.build()));
         assertThat(site.ports("s0")).containsExactly(80);
         assertThat(site.drains()

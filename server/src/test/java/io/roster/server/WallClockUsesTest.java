@@ -41,7 +41,8 @@ class WallClockUsesTest {
             HttpConnections InstanceCalls LogLine LogPreparation Main NacosClientCalls NacosConnection
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
             ReplicaOwners RolloutChecks ScrapeTargets ServerBase ServiceDirectory ServiceSnapshot SetupBody
-            SnapshotStore TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
+            SnapshotStore StateText TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
+            InstanceStates
             """;
 
     /** They provide the clocks. */

@@ -32,6 +32,8 @@ class TranslationTest {
     private static final List<String> EXPLAINING = List.of(
             "Explainer",
             "Explanations",
+            "StateTexts",
+            "TrafficTexts",
             "HealthOperations",
             "CallEvidence",
             "ChangeTexts",

@@ -59,7 +59,8 @@ class InterceptorsTest {
     void checksAreSkippedWhileTheServerWarmsUp() {
         WarmUpInterceptor warmUp = new WarmUpInterceptor(5_000);
         assertThat(warmUp.intercept(task(5_999, 5_999, 1_000)))
-                .isEqualTo(InterceptResult.skip("the server has received heartbeats for only 4999 of 5000 ms"));
+                .isEqualTo(InterceptResult.skip(
+                        "the server has been receiving heartbeats for only 4999 of the required 5000 ms"));
         assertThat(warmUp.intercept(task(6_000, 6_000, 1_000))).isEqualTo(InterceptResult.RUN);
     }
 

@@ -204,7 +204,7 @@ class PropagationTest {
         assertThat(NativeWireServer.answer(answer).getComplete()).isTrue();
         Propagation never = afterTimeout(waits(9, 1_000));
         assertThat(never.getComplete()).isFalse();
-        assertThat(never.getProblem()).isEqualTo("revision 9 was not published; the latest is 2");
+        assertThat(never.getProblem()).isEqualTo("revision 9 has not been published; the latest is 2");
     }
 
     @Test

@@ -96,7 +96,7 @@ class HealthCheckApiTest {
         JsonNode explanation = server.bare("GET", "/v1/roster/explain" + instance + "&healthyOnly=true", "")
                 .json();
         assertThat(explanation.get("listed").asBoolean()).isTrue();
-        assertThat(explanation.toString()).contains("it is registered as unhealthy", "unhealthy ones are listed, too");
+        assertThat(explanation.toString()).contains("it is registered as unhealthy", "listed as a last resort");
     }
 
     @Test
