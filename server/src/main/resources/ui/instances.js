@@ -82,7 +82,7 @@ const rank = (pair) => Number(/^(preserved|roster)\./.test(pair));
 const metadata = (row) => pairs({ ...row.metadata, zone: undefined }).sort((a, b) => rank(a) - rank(b)).join(' ');
 
 /** @type {Column} */
-const zoneColumn = [t('Zone'), zoneOf];
+const zoneColumn = [t('Zone'), zoneOf, 'zone'];
 
 /** @param {Row[]} rows @returns {Column[]} */
 const columnsFor = (rows) => [

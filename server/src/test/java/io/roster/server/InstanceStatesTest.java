@@ -38,10 +38,8 @@ class InstanceStatesTest extends Sites {
         opened(() -> http.stop(0));
         int port = http.getAddress().getPort();
         Site site = site("one");
-        site.register(
-                "orders",
-                Site.instance(port).putMetadata("roster.check", "http:/health;interval=1s;timeout=10s;fall=1"));
-        Site.eventually(() -> assertThat(explain(site, port)).startsWith("Healthy: GET /health returned 200"));
+        site.register("orders", Site.instance(port).putMetadata("roster.check", "http:/health;interval=1s;fall=1"));
+        Site.eventually(() -> assertThat(explain(site, port)).containsPattern("^Healthy.*: GET /health returned 200"));
 
         long beforeMs = System.currentTimeMillis();
         status.set(503);
