@@ -113,8 +113,7 @@ public final class Exchange {
         Multipart parts = Multipart.of(header("Content-Type"), whole);
         Parameters read = FormDecoder.decode(
                 target.query(), isForm ? whole : null, parts.fields(), api.hasCharsetParameter(), api.repeated(path()));
-        Map.Entry<String, String> fromPath = route.parameter();
-        parameters = fromPath == null ? read : read.with(fromPath.getKey(), fromPath.getValue());
+        parameters = route.fromPath().isEmpty() ? read : read.with(route.fromPath());
         body = parts.equals(Multipart.NONE) && !isForm ? whole : parts.files().getOrDefault("file", NOTHING);
     }
 

@@ -22,9 +22,9 @@ public record Parameters(Map<String, String> values) {
     /** Ten times as many as an archive has configurations, whose ids are the longest list. */
     private static final int MAX_PARTS = 100_000;
 
-    Parameters with(String name, String value) {
+    Parameters with(Map<String, String> others) {
         Map<String, String> more = new HashMap<>(values);
-        more.put(name, value);
+        more.putAll(others);
         return new Parameters(more);
     }
 

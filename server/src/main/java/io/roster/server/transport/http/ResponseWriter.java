@@ -115,6 +115,10 @@ final class ResponseWriter {
             return null;
         } catch (IOException failure) {
             if (buffer.isRejected()) {
+                if (headers != null) {
+                    // The error that follows is not compressed.
+                    headers.remove(HttpHeaderNames.CONTENT_ENCODING);
+                }
                 return PlainApi.INSTANCE.error(unread.refusal());
             }
             throw new UncheckedIOException(failure);

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import io.roster.server.security.principal.Permission;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class Router {
 
     private static final Pattern EMPTY_SEGMENTS = Pattern.compile("//+");
+    private static final Splitter SEGMENTS = Splitter.on('/').omitEmptyStrings();
 
     private final Map<String, Map<String, Route>> exact = new HashMap<>();
+
+    /** The segments of those paths in {@link #exact} that have parameters. */
+    private final Map<String, List<String>> templates = new LinkedHashMap<>();
+
     private final Map<String, Route> prefixes = new LinkedHashMap<>();
     private final Map<String, UnknownPath> unknownBelow = new LinkedHashMap<>();
 
@@ -49,7 +57,7 @@ public final class Router {
      *
      * @param permission what the caller needs
      * @param isShort whether the call needs only microseconds, so that an event loop may run it
-     * @param parameter a parameter from the path: its name and value, or null
+     * @param fromPath the parameters that the path contains
      * @param continues see {@link #acceptOutdatedLogin}; null if the route needs a current login
      */
     record Route(
@@ -57,16 +65,11 @@ public final class Router {
             Permission permission,
             RequestCall call,
             boolean isShort,
-            Map.@Nullable Entry<String, String> parameter,
+            Map<String, String> fromPath,
             @Nullable Predicate<Exchange> continues) {
 
-        Route(
-                HttpApi api,
-                Permission permission,
-                RequestCall call,
-                boolean isShort,
-                Map.@Nullable Entry<String, String> parameter) {
-            this(api, permission, call, isShort, parameter, null);
+        Route(HttpApi api, Permission permission, RequestCall call, boolean isShort, Map<String, String> fromPath) {
+            this(api, permission, call, isShort, fromPath, null);
         }
     }
 
@@ -94,14 +97,19 @@ public final class Router {
         }
     }
 
-    /** Adds a route. */
+    /** Adds a route. A segment in braces, such as {@code {id}}, matches any segment and becomes a parameter of that name. */
     public void add(String method, String path, HttpApi api, Permission permission, RequestCall call) {
-        exact.computeIfAbsent(path, key -> new HashMap<>()).put(method, new Route(api, permission, call, false, null));
+        if (path.contains("{")) {
+            templates.putIfAbsent(path, SEGMENTS.splitToList(path));
+        }
+        exact.computeIfAbsent(path, key -> new HashMap<>())
+                .put(method, new Route(api, permission, call, false, Map.of()));
     }
 
     /** Adds a route whose call and answer need only microseconds. An event loop runs them, without a change of threads. */
     public void addShort(String method, String path, HttpApi api, Permission permission, RequestCall call) {
-        exact.computeIfAbsent(path, key -> new HashMap<>()).put(method, new Route(api, permission, call, true, null));
+        exact.computeIfAbsent(path, key -> new HashMap<>())
+                .put(method, new Route(api, permission, call, true, Map.of()));
     }
 
     /**
@@ -113,12 +121,13 @@ public final class Router {
     public void acceptOutdatedLogin(String method, String path, Predicate<Exchange> continues) {
         Map<String, Route> methods = Objects.requireNonNull(exact.get(path), path);
         Route route = Objects.requireNonNull(methods.get(method), method);
-        methods.put(method, new Route(route.api(), route.permission(), route.call(), route.isShort(), null, continues));
+        methods.put(
+                method, new Route(route.api(), route.permission(), route.call(), route.isShort(), Map.of(), continues));
     }
 
     /** Adds a route for all GET requests whose path has a prefix; the rest of the path becomes a parameter. */
     public void addPrefix(String prefix, String parameter, HttpApi api, Permission permission, RequestCall call) {
-        prefixes.put(prefix, new Route(api, permission, call, false, Map.entry(parameter, "")));
+        prefixes.put(prefix, new Route(api, permission, call, false, Map.of(parameter, "")));
     }
 
     /** Sets how requests below a path are answered that have no route. */
@@ -148,11 +157,24 @@ public final class Router {
         }
         for (Map.Entry<String, Route> entry : prefixes.entrySet()) {
             if ("GET".equals(method) && path.startsWith(entry.getKey())) {
-                return withParameter(
-                        entry.getValue(), path.substring(entry.getKey().length()));
+                String name =
+                        Iterables.getOnlyElement(entry.getValue().fromPath().keySet());
+                return withParameters(
+                        entry.getValue(),
+                        Map.of(name, path.substring(entry.getKey().length())));
             }
         }
         Set<String> allowed = new TreeSet<>(methods.keySet());
+        for (Map.Entry<String, List<String>> template : templates.entrySet()) {
+            Map<String, String> parameters = match(template.getValue(), path);
+            if (parameters != null) {
+                Map<String, Route> ofTemplate = Objects.requireNonNull(exact.get(template.getKey()));
+                if (ofTemplate.containsKey(method)) {
+                    return withParameters(ofTemplate.get(method), parameters);
+                }
+                allowed.addAll(ofTemplate.keySet());
+            }
+        }
         // A path that only responds to health checks has no resource.
         allowed.remove("OPTIONS");
         return unknown(path, allowed);
@@ -167,9 +189,22 @@ public final class Router {
         return path;
     }
 
-    private static Route withParameter(Route route, String value) {
-        String name = route.parameter() == null ? "" : route.parameter().getKey();
-        return new Route(route.api(), route.permission(), route.call(), false, Map.entry(name, value));
+    /** The parameters in a path; null if the path does not fit the template. */
+    private static @Nullable Map<String, String> match(List<String> template, String path) {
+        Map<String, String> parameters = new HashMap<>();
+        Iterator<String> segments = SEGMENTS.split(path).iterator();
+        for (String expected : template) {
+            if (expected.startsWith("{") && segments.hasNext()) {
+                parameters.put(expected, segments.next());
+            } else if (!segments.hasNext() || !expected.equals(segments.next())) {
+                return null;
+            }
+        }
+        return segments.hasNext() ? null : parameters;
+    }
+
+    private static Route withParameters(Route route, Map<String, String> parameters) {
+        return new Route(route.api(), route.permission(), route.call(), false, parameters);
     }
 
     /** Unknown paths need the same permission as most known ones, so that they reveal nothing. */
@@ -179,7 +214,8 @@ public final class Router {
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(defaultUnknown);
-        return new Route(defaultApi, Permission.READ_ANY, exchange -> unknown.answer(exchange, allowed), false, null);
+        return new Route(
+                defaultApi, Permission.READ_ANY, exchange -> unknown.answer(exchange, allowed), false, Map.of());
     }
 
     /** The permission of each route by its method and path, sorted; a prefix ends with a star. */
