@@ -12,8 +12,11 @@ import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Finds out whether the subscribers of this server have a change of a list. Thread: any. */
 public final class Propagation {
@@ -32,10 +35,21 @@ public final class Propagation {
     private final EventLoop loop;
     private final AtomicInteger waits = new AtomicInteger();
 
+    private final List<Function<ServiceSnapshot, String>> pollers = new CopyOnWriteArrayList<>();
+
     public Propagation(Registry registry, Fanouts fanouts) {
         this.registry = registry;
         this.fanouts = fanouts;
         this.loop = fanouts.all().get(0).loop();
+    }
+
+    /**
+     * Adds a protocol whose clients poll, so that {@link #await} reports no confirmation while they may lack a list.
+     *
+     * @param problem says why they may lack a list, and for how long; empty once they should have it
+     */
+    public void addPollers(Function<ServiceSnapshot, String> problem) {
+        pollers.add(problem);
     }
 
     /**
@@ -50,7 +64,14 @@ public final class Propagation {
             throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, ErrorText.TRY_LATER.of());
         }
         return awaitUnlimited(service, revision, timeoutMs, /* skipsSilent= */ false)
-                .whenComplete((done, failure) -> waits.decrementAndGet());
+                .whenComplete((done, failure) -> waits.decrementAndGet())
+                .thenApply(report -> withPollers(report, registry.snapshot(service)));
+    }
+
+    private SubscriberReport withPollers(SubscriberReport report, ServiceSnapshot list) {
+        return SubscriberReport.sum(Stream.concat(
+                        Stream.of(report), pollers.stream().map(each -> SubscriberReport.unknown(each.apply(list))))
+                .toList());
     }
 
     /**

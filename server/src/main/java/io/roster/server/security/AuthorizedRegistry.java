@@ -8,6 +8,7 @@ import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
@@ -15,6 +16,7 @@ import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,12 @@ public final class AuthorizedRegistry {
         if (access.isOn()) {
             access.authorize(caller, CommandPermissions.of(command), service, command.getSimpleName());
         }
+    }
+
+    /** Executes a command if its caller may; see {@link Futures#applied}. */
+    public <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(
+            Caller caller, RegistryCommand<T> command) {
+        return Futures.<T>applied(ack -> executeIfAuthorized(caller, command, ack));
     }
 
     /** Executes a command without a request key, if its caller may. */

@@ -42,11 +42,12 @@ public record RegistryMetrics(
         }
         all.counter("roster_added_registrations", "New registrations by clients of this server")
                 .add(stats.added());
-        all.counter("roster_queried_lists", "Instance lists that clients have queried")
+        var queried = all.counter("roster_queried_lists", "Instance lists that clients have queried")
                 .add(queries.overRoster().sum(), "protocol", "roster")
                 .add(queries.overNacosGrpc().sum(), "protocol", "nacos-grpc")
                 .add(queries.overHttp().sum(), "protocol", "http")
                 .add(queries.overDns().sum(), "protocol", "dns");
+        queries.others().forEach((protocol, count) -> queried.add(count.sum(), "protocol", protocol));
         all.delays(
                         "roster_loop_delay_seconds",
                         "Delay of the event loops' timers; long delays mean that the server is overloaded")

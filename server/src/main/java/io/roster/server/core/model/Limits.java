@@ -97,9 +97,10 @@ public record Limits(
     /** One day: an instance whose client has vanished must not stay for ever. */
     private static final long MAX_HEARTBEAT_MS = 86_400_000;
 
-    static final String BEAT_INTERVAL = "preserved.heart.beat.interval";
-    static final String BEAT_TIMEOUT = "preserved.heart.beat.timeout";
-    static final String DELETE_TIMEOUT = "preserved.ip.delete.timeout";
+    // The metadata keys with which an instance sets its own heartbeat times, in milliseconds.
+    public static final String BEAT_INTERVAL = "preserved.heart.beat.interval";
+    public static final String BEAT_TIMEOUT = "preserved.heart.beat.timeout";
+    public static final String DELETE_TIMEOUT = "preserved.ip.delete.timeout";
     static final String BEAT_CHECK = "preserved.heart.beat.check";
 
     private static final Pattern DIGITS = Pattern.compile("[0-9]+");
