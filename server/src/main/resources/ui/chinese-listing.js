@@ -17,6 +17,7 @@ export default {
   RESERVE: '它是故障转移实例，仅在没有其他健康实例时列出',
   STAYS_REGISTERED: '在被注销之前它一直保持注册',
   LAST_HEARTBEAT: '最近一次心跳在 {0} 毫秒前；没有心跳时，{1} 毫秒后变为不健康，{2} 毫秒后被移除',
+  EUREKA_CLIENT: '一个 Eureka 客户端以 ID {0} 和状态 {1} 注册了它（状态覆盖：{2}）',
   CLIENT_IS_LOST: '其客户端未能按时重新连接',
   CLIENT_MAY_RETURN: '其客户端的连接已关闭；它在宽限期内保持注册，以便应用重新注册',
   RESTORED: '服务器重启后恢复了它，其客户端尚未重新连接',

@@ -20,6 +20,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.Migration;
 import io.roster.server.outcome.Problem;
 import io.roster.server.protocol.Protocol;
+import io.roster.server.protocol.eureka.EurekaProtocol;
 import io.roster.server.protocol.nacos.NacosProtocol;
 import io.roster.server.protocol.nacos.grpc.NacosServices;
 import io.roster.server.protocol.nacos.http.NacosHttpApi;
@@ -108,10 +109,11 @@ final class Features {
         add(operator.backups(data.durable()));
         add(migration);
         addIf(
-                Setting.CONSOLE,
+                config.isOn(Setting.CONSOLE),
                 () -> operator.console(config.contextPath(), config.isOn(Setting.API_BELOW_CONTEXT_PATH)));
         // Before the native protocol, which waits while its clients leave.
-        addIf(Setting.NACOS, () -> nacos(operator.metrics()));
+        addIf(config.isOn(Setting.NACOS), () -> nacos(operator.metrics()));
+        addIf(!config.eurekaNamespace().isEmpty(), this::eureka);
         add(nativeProtocol());
         add(XdsFeature.of(base.node(), parts));
 
@@ -187,8 +189,8 @@ final class Features {
         all.add(base.resources().add(feature));
     }
 
-    private void addIf(Setting setting, Supplier<Feature> feature) {
-        if (config.isOn(setting)) {
+    private void addIf(boolean isOn, Supplier<Feature> feature) {
+        if (isOn) {
             add(feature.get());
         }
     }
@@ -233,6 +235,20 @@ final class Features {
                 new InetSocketAddress(config.bind(), 0),
                 config.count(Setting.MAX_UDP_SUBSCRIBERS));
         return new NacosProtocol(grpc, http);
+    }
+
+    private Feature eureka() {
+        RegistryNode node = base.node();
+        return new EurekaProtocol(
+                config.eurekaNamespace(),
+                parts.commands,
+                node.clients(),
+                node.startupGrace(),
+                parts.members.readIndex(),
+                node.propagation(),
+                parts.deregistrations,
+                node.queries(),
+                parts.workers);
     }
 
     private Feature nativeProtocol() {

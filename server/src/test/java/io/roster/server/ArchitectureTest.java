@@ -72,12 +72,15 @@ class ArchitectureTest {
             "config.archive.ZipEntries",
             "config.secret.SealedValue",
             // Requests: their decoded form is reserved from the port's budget.
+            "protocol.eureka.RegistrationParser",
             "protocol.nacos.model.JsonReader",
             "protocol.roster.http.HttpMethod",
             // Messages and tokens of some kilobytes at most.
             "protocol.dns.DnsQuery",
             "security.authentication.LoginTokens",
             "security.oidc.IssuedToken",
+            // What the server has compressed itself.
+            "protocol.eureka.CompressedResponse",
             // The operator's files, and responses of servers that the operator has named.
             "admin.rollout.PrometheusDecoder",
             "migration.nacos.NacosHttp",

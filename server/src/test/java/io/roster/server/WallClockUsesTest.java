@@ -37,6 +37,7 @@ class WallClockUsesTest {
 
     /** They show a time to people, search by one, or make a name unique with it. */
     private static final String LABELS = """
+            Catalogs EurekaRegistrations
             AuditCommand DiagnosisCommands DiscoveryStream DrainCalls Explainer FailedCalls Fanout Handshake Histories
             HttpConnections InstanceCalls LogLine LogPreparation Main NacosClientCalls NacosConnection
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients

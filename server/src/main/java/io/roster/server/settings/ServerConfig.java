@@ -11,6 +11,7 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.TokenKey;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.transport.PartialMessageBudget;
@@ -77,6 +78,7 @@ public final class ServerConfig {
                         values.number(Setting.DELETE_TIMEOUT),
                         true),
                 checkedNetworks());
+        eurekaNamespace();
         tls.clientAuth();
         cluster.isAcknowledgedByAll();
         cluster.check();
@@ -305,6 +307,16 @@ public final class ServerConfig {
     /** The path prefix of the Nacos HTTP APIs: empty, or {@code /} and a path. */
     public String contextPath() {
         return values.pathPrefix(Setting.CONTEXT_PATH);
+    }
+
+    /** The namespace of Eureka's clients; empty if their API is off. */
+    public String eurekaNamespace() {
+        String namespace = text(Setting.EUREKA_NAMESPACE);
+        try {
+            return namespace.isEmpty() ? "" : limits.namespace(namespace);
+        } catch (RegistryException invalid) {
+            throw ConfigException.of(Setting.EUREKA_NAMESPACE, namespace, Setting.EUREKA_NAMESPACE.range());
+        }
     }
 
     /** The settings of the registry itself. */

@@ -373,6 +373,11 @@ public enum Setting {
             ValueType.BOOLEAN,
             "Serve the web console and Roster's own HTTP API below context-path too, for a proxy that forwards "
                     + "only that path. Has no effect without the console."),
+    EUREKA_NAMESPACE(
+            Group.HTTP,
+            "",
+            ValueType.text("NAMESPACE", "the ID of a namespace, such as public"),
+            "Serve Eureka's API at /eureka on the main port, with the services of this namespace. Empty: no Eureka API."),
     CORS_ORIGINS(
             Group.HTTP,
             "",

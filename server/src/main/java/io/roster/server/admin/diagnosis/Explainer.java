@@ -37,6 +37,7 @@ import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Puts into words what a {@link Listing} says about one instance, and where its facts come from. Used once, by one thread. */
@@ -207,6 +208,16 @@ final class Explainer {
     private void client(ClaimView newest) {
         Registration claim = newest.registration();
         Long silenceMs = newest.silenceMs();
+        if (claim.client().info().protocol().equals("eureka")) {
+            Map<String, String> metadata = claim.instance().metadata();
+            add(
+                    Topic.CLIENT,
+                    ListingText.EUREKA_CLIENT.of(
+                            metadata.get("eureka.instanceId"),
+                            metadata.getOrDefault("eureka.status", "UP"),
+                            metadata.getOrDefault("eureka.overriddenStatus", "-")),
+                    false);
+        }
         if (claim.instance().isPersistent()) {
             add(Topic.CLIENT, ListingText.STAYS_REGISTERED.of(), false);
         } else if (silenceMs != null) {

@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.eureka;
+
+import com.google.common.xml.XmlEscapers;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.Json;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The encodings of a document, which is a tree of maps, iterables and plain values in the form of Eureka's JSON. Thread:
+ * any.
+ */
+enum EurekaFormat {
+    JSON("application/json", "overriddenStatus"),
+    XML("application/xml", "overriddenstatus");
+
+    final String contentType;
+
+    /** The one field that the two formats spell differently. */
+    final String overrideField;
+
+    EurekaFormat(String contentType, String overrideField) {
+        this.contentType = contentType;
+        this.overrideField = overrideField;
+    }
+
+    /** As in Eureka, a client gets XML unless it asks for JSON. */
+    static EurekaFormat acceptedBy(Exchange exchange) {
+        return Objects.requireNonNullElse(exchange.header("Accept"), "").contains("json") ? JSON : XML;
+    }
+
+    /** The name that a metadata key has in a document. */
+    String key(String metadataKey) {
+        return this == JSON ? metadataKey : XmlNames.encode(metadataKey);
+    }
+
+    /** Writes a document and leaves the stream open. */
+    void write(Map<String, ?> document, OutputStream target) throws IOException {
+        if (this == JSON) {
+            Json.write(document, target);
+            return;
+        }
+        Writer xml = new BufferedWriter(new OutputStreamWriter(target, StandardCharsets.UTF_8));
+        writeContent(document, xml);
+        xml.flush();
+    }
+
+    private static void writeContent(Object content, Writer xml) throws IOException {
+        if (!(content instanceof Map<?, ?> fields)) {
+            xml.write(XmlEscapers.xmlContentEscaper().escape(content.toString()));
+            return;
+        }
+        for (Map.Entry<?, ?> field : fields.entrySet()) {
+            String name = field.getKey().toString();
+            if (name.equals("$")) {
+                writeContent(field.getValue(), xml);
+            } else if (field.getValue() instanceof Iterable<?> elements) {
+                for (Object each : elements) {
+                    writeElement(name, each, xml);
+                }
+            } else if (!name.startsWith("@")) {
+                writeElement(name, field.getValue(), xml);
+            }
+        }
+    }
+
+    private static void writeElement(String name, Object content, Writer xml) throws IOException {
+        xml.append('<').append(name);
+        if (content instanceof Map<?, ?> fields) {
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                String key = field.getKey().toString();
+                if (key.startsWith("@")) {
+                    String value = XmlEscapers.xmlAttributeEscaper()
+                            .escape(field.getValue().toString());
+                    xml.append(' ')
+                            .append(key, 1, key.length())
+                            .append("=\"")
+                            .append(value)
+                            .append('"');
+                }
+            }
+        }
+        xml.append('>');
+        writeContent(content, xml);
+        xml.append("</").append(name).append('>');
+    }
+}

@@ -1,0 +1,173 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.protocol.eureka;
+
+import io.roster.server.admin.api.Feature;
+import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.metrics.QueryCounts;
+import io.roster.server.client.ClientManager;
+import io.roster.server.client.PrincipalUsages;
+import io.roster.server.client.StartupGrace;
+import io.roster.server.config.ReadIndex;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.Registry;
+import io.roster.server.push.Propagation;
+import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.security.principal.Permission;
+import io.roster.server.security.principal.Role;
+import io.roster.server.transport.StaleReads;
+import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpApi;
+import io.roster.server.transport.http.RequestCall;
+import io.roster.server.transport.http.Router;
+import io.roster.server.worker.Workers;
+import java.util.List;
+
+/** Serves Eureka's REST API for one namespace. Thread: any. */
+public final class EurekaProtocol implements Feature {
+
+    /** The name of the protocol in metrics and in lists of clients. */
+    static final String NAME = "eureka";
+
+    private static final String APP = "{app}";
+    private static final String ID = "{id}";
+    static final List<String> PATH_PARAMETERS = List.of(APP, ID);
+
+    /** By default, a client polls every 30 s, and Spring Cloud's load balancer keeps the result for another 35 s. */
+    private static final long OLD_LIST_MS = 65_000;
+
+    /** By default, a client learns at its next heartbeat, within 30 s, that it must register again. */
+    private static final long RETURN_MS = 35_000;
+
+    private final Registry registry;
+    private final AccessControl access;
+    private final PrincipalUsages usages;
+    private final StartupGrace startupGrace;
+    private final ReadIndex readIndex;
+    private final String namespace;
+    private final Catalogs catalogs;
+    private final LookupCalls lookups;
+    private final LeaseCalls leases;
+    private final EditCalls edits;
+    private final HttpApi api = new EurekaApi();
+
+    /** Until this time, lists may lack instances that the server has lost in a restart. */
+    private volatile long incompleteUntilMs = Long.MIN_VALUE;
+
+    public EurekaProtocol(
+            String namespace,
+            AuthorizedRegistry commands,
+            ClientManager clients,
+            StartupGrace startupGrace,
+            ReadIndex readIndex,
+            Propagation propagation,
+            Deregistrations deregistrations,
+            QueryCounts queries,
+            Workers workers) {
+        this.registry = commands.registry();
+        this.access = commands.access();
+        this.usages = clients.usages();
+        this.startupGrace = startupGrace;
+        this.readIndex = readIndex;
+        this.namespace = namespace;
+        this.catalogs = new Catalogs(registry, namespace, workers);
+        var registrations = new EurekaRegistrations(commands, clients, catalogs);
+        var decoder = new RegistrationDecoder(registry.limits(), namespace);
+        this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
+        this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations);
+        this.edits = new EditCalls(registry, access, registrations);
+        propagation.addPollers(this::whyUnconfirmed);
+    }
+
+    @Override
+    public void start() {
+        if (startupGrace.mayMissInstances()) {
+            incompleteUntilMs = registry.nowMs() + RETURN_MS;
+        }
+    }
+
+    @Override
+    public void addRoutes(Router router) {
+        read(router, "/apps", lookups::all);
+        read(router, "/apps/delta", lookups::delta);
+        read(router, "/apps/{app}", exchange -> lookups.application(exchange, app(exchange)));
+        read(router, "/apps/{app}/{id}", exchange -> lookups.instance(exchange, app(exchange), id(exchange)));
+        read(router, "/instances/{id}", exchange -> lookups.instance(exchange, null, id(exchange)));
+        read(router, "/vips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
+        read(router, "/svips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
+        write(router, "POST", "/apps/{app}", exchange -> leases.register(exchange, app(exchange)));
+        write(router, "PUT", "/apps/{app}/{id}", exchange -> leases.renew(exchange, app(exchange), id(exchange)));
+        write(router, "DELETE", "/apps/{app}/{id}", exchange -> leases.cancel(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "PUT",
+                "/apps/{app}/{id}/status",
+                exchange -> edits.overrideStatus(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "DELETE",
+                "/apps/{app}/{id}/status",
+                exchange -> edits.removeOverride(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "PUT",
+                "/apps/{app}/{id}/metadata",
+                exchange -> edits.updateMetadata(exchange, app(exchange), id(exchange)));
+    }
+
+    @Override
+    public void close() {
+        catalogs.close();
+    }
+
+    /** A client replaces its whole list with a response. After an error, it keeps its list and tries another server. */
+    private void read(Router router, String path, RequestCall call) {
+        router.add("GET", '/' + NAME + path, api, Permission.READ_ANY, exchange -> {
+            usages.countRequest(exchange.caller().authenticatedName());
+            if (startupGrace.mayMissInstances() || registry.nowMs() < incompleteUntilMs) {
+                throw startupGrace.refusal();
+            }
+            if (readIndex.mayBeStale()) {
+                exchange.setHeader(StaleReads.HEADER, "true");
+            }
+            call.answer(exchange);
+        });
+    }
+
+    /** The call authorizes its services when it knows them. */
+    private void write(Router router, String method, String path, RequestCall call) {
+        router.add(method, '/' + NAME + path, api, Permission.WRITE, exchange -> {
+            usages.countRequest(exchange.caller().authenticatedName());
+            access.authorizeAny(exchange.caller(), Role.WRITE, exchange.action());
+            call.answer(exchange);
+        });
+    }
+
+    private static String app(Exchange exchange) {
+        return exchange.parameters().required(APP);
+    }
+
+    private static String id(Exchange exchange) {
+        return exchange.parameters().required(ID);
+    }
+
+    /**
+     * This does not depend on the polls that this member has seen: the clients may all use another one, or one that has just
+     * crashed.
+     */
+    private String whyUnconfirmed(ServiceSnapshot list) {
+        long leftMs =
+                list.validFromMs() + OLD_LIST_MS - registry.clock().rising().nowMs();
+        boolean isListed = list.service().group().equals(ServiceName.DEFAULT_GROUP)
+                && registry.inheritance()
+                        .lineage()
+                        .withAncestors(namespace)
+                        .contains(list.service().namespace());
+        return isListed && leftMs > 0
+                ? "Eureka clients poll, so they cannot confirm the change. With their default intervals, they may use the old list for another "
+                        + (leftMs + 999) / 1_000 + " s"
+                : "";
+    }
+}
