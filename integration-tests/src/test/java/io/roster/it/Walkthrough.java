@@ -301,6 +301,10 @@ final class Walkthrough implements AutoCloseable {
         environment.put("ROSTER_SERVER", "127.0.0.1:" + (port + 1_000));
         environment.put("XDG_CONFIG_HOME", folder.toString());
         environment.put("CURL_HOME", folder.toString());
+        if (command.startsWith("roster login ")) {
+            // A reader types it, but this process has no terminal.
+            environment.put("ROSTER_PASSWORD", Secured.PASSWORD);
+        }
         return builder.start();
     }
 

@@ -115,11 +115,11 @@ class RequestChecksTest {
                 .build()
                 .toByteArray();
         assertThat(refusal("roster.v1.Registry/ListInstances", tooLong).getDescription())
-                .contains("max-message-bytes: " + MAX_BYTES);
+                .contains("max-message-bytes: limit of " + MAX_BYTES);
         StatusRuntimeException compressed = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> send("roster.v1.Registry/ListInstances", tooLong, CallOptions.DEFAULT.withCompression("gzip")));
-        assertThat(compressed.getStatus().getDescription()).contains("max-message-bytes: " + MAX_BYTES);
+        assertThat(compressed.getStatus().getDescription()).contains("max-message-bytes: limit of " + MAX_BYTES);
     }
 
     /** A compressed message does not know its length before it is read. */

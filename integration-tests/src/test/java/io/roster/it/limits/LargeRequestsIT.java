@@ -104,7 +104,7 @@ class LargeRequestsIT {
                         List.of(Filler.repeating("[a\",", "{},", "1]"), Filler.repeating("", "[", ""))));
                 boolean takesLarge = !sender.send(SmallServer.OPERATOR, Filler.COMMAS.of(100_000))
                         .text()
-                        .matches(".*(bytes of a message|too large).*");
+                        .matches(".*(bytes of a message|body is too large).*");
                 http.createData();
                 requests.fill(new Call(
                         route,

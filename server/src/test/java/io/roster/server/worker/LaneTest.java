@@ -88,7 +88,7 @@ class LaneTest {
 
         assertThatThrownBy(() -> full.execute(() -> {}))
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("searches that wait: 1");
+                .hasMessageContaining("searches that wait: limit of 1");
         assertThat(full.submit(() -> true)).isCompletedExceptionally();
         assertThat(workers.open(new Purpose("other", "others", 1, 0))
                         .submit(() -> 7)

@@ -45,14 +45,14 @@ class LimitedRegistryTest {
     void theInstancesOfAClientAreLimited() {
         StreamClient a = node.provider("a");
         a.registers("orders", "10.0.0.1:80", "10.0.0.2:80");
-        refused(a.registers("bills", "10.0.0.3:80"), "instances-per-client: 2");
+        refused(a.registers("bills", "10.0.0.3:80"), "instances-per-client: limit of 2");
         assertThat(node.list("bills")).isEmpty();
     }
 
     @Test
     void aBatchOverTheLimitIsRefusedCompletely() {
         StreamClient a = node.provider("a");
-        refused(a.registers("orders", "10.0.0.1:80", "10.0.0.2:80", "10.0.0.3:80"), "instances-per-client: 2");
+        refused(a.registers("orders", "10.0.0.1:80", "10.0.0.2:80", "10.0.0.3:80"), "instances-per-client: limit of 2");
         assertThat(node.registry().stats().claims()).isZero();
         assertThat(node.registry().stats().heldServices()).isZero();
     }
@@ -72,7 +72,7 @@ class LimitedRegistryTest {
         node.provider("a").registers("orders", "10.0.0.1:80", "10.0.0.2:80");
         node.provider("b").registers("orders", "10.0.0.3:80", "10.0.0.4:80");
         StreamClient c = node.provider("c");
-        refused(c.registers("orders", "10.0.0.5:80"), "max-instances: 4");
+        refused(c.registers("orders", "10.0.0.5:80"), "max-instances: limit of 4");
         assertThat(node.list("orders")).hasSize(4);
     }
 
@@ -102,14 +102,14 @@ class LimitedRegistryTest {
         node.provider("a").registers("s1", "10.0.0.1:80");
         node.provider("b").registers("s2", "10.0.0.1:80");
         node.provider("c").registers("s3", "10.0.0.1:80");
-        refused(node.provider("d").registers("s4", "10.0.0.1:80"), "max-services: 3");
-        refused(node.operator().setsThreshold("s4", 0.5), "max-services: 3");
+        refused(node.provider("d").registers("s4", "10.0.0.1:80"), "max-services: limit of 3");
+        refused(node.operator().setsThreshold("s4", 0.5), "max-services: limit of 3");
     }
 
     @Test
     void theOverridesOfAShardAreLimited() {
         node.operator().disables("orders", "10.0.0.1:80");
-        refused(node.operator().disables("orders", "10.0.0.2:80"), "max-overrides: 1");
+        refused(node.operator().disables("orders", "10.0.0.2:80"), "max-overrides: limit of 1");
     }
 
     @Test

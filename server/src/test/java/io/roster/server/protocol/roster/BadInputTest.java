@@ -138,7 +138,7 @@ class BadInputTest {
                                         .toArray(Instance.Builder[]::new)),
                         Reply.Code.CODE_RESOURCE_EXHAUSTED,
                         "",
-                        "instances-per-client: 5"));
+                        "instances-per-client: limit of 5"));
     }
 
     static Stream<Arguments> badOthers() {

@@ -30,7 +30,9 @@ class FloodTest {
         Reply reply = stream.request(ClientMessages.register(
                 "orders", instance("10.0.0.1", 80).putMetadata("k", "v".repeat(NativeWireServer.MAX_MESSAGE_BYTES))));
         assertThat(reply.getCode()).isEqualTo(Reply.Code.CODE_RESOURCE_EXHAUSTED);
-        assertThat(reply.getMessage()).startsWith("max-message-bytes: 100000").contains("send smaller batches");
+        assertThat(reply.getMessage())
+                .startsWith("max-message-bytes: limit of 100000")
+                .contains("send smaller batches");
         assertThat(wire.node().registry().stats().claims()).isZero();
         stream.assertOpen();
     }
@@ -133,7 +135,7 @@ class FloodTest {
         TestStream tooMany = wire.connects();
         Status end = tooMany.end();
         assertThat(end == null ? null : end.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(end == null ? null : end.getDescription()).contains("streams-per-address: 10");
+        assertThat(end == null ? null : end.getDescription()).contains("streams-per-address: limit of 10");
         streams.get(0).cancels();
         wire.greets(CLIENT_KIND_CONNECTION).assertOpen();
     }

@@ -162,7 +162,7 @@ class HeartbeatStreamTest {
                 ClientMessages.register("orders", instance("10.0.0.1", 1).setWeight(2)));
         Reply more = stream.request(ClientMessages.register("orders", instance("10.0.0.2", 1)));
         assertThat(more.getCode()).isEqualTo(Reply.Code.CODE_RESOURCE_EXHAUSTED);
-        assertThat(more.getMessage()).startsWith("instances-per-client: 5");
+        assertThat(more.getMessage()).startsWith("instances-per-client: limit of 5");
     }
 
     @Test

@@ -173,7 +173,7 @@ class UserApiTest {
     void usersInTheUsersFileAreChangedThere() {
         assertThat(call("POST", "/v1/auth/users", "username=deployer&password=x")
                         .body())
-                .contains("deployer is in the users file");
+                .contains("deployer is already in the users file");
         assertThat(call("PUT", "/v1/auth/users", "username=deployer&newPassword=x")
                         .body())
                 .contains("only by editing that file");
