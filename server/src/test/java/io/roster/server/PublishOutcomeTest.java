@@ -62,7 +62,10 @@ class PublishOutcomeTest extends Sites {
                 .containsPattern(" db .*rejected by 3 listeners\n")
                 .doesNotContainPattern("other.*rejected"));
         assertThat(site.roster("status"))
-                .contains("2 listeners rejected db\n", "1 listener rejected db (namespace test)\n", "roster config listeners");
+                .contains(
+                        "2 listeners rejected db\n",
+                        "1 listener rejected db (namespace test)\n",
+                        "roster config listeners");
         assertThat(site.roster("status", "--json"))
                 .contains("\"rejectedConfigs\"", "\"dataId\":\"db\",\"listeners\":2");
 

@@ -84,9 +84,10 @@ final class CommandsPage {
         the same data, with the field names of the gRPC API.
 
         - A command may print several responses: one for each page of a long list, or for each change that it follows. In JSON,
-          each response is one line; only `roster call` indents its output. In YAML, each is a document, and `---` separates them.
-        - As usual in the JSON form of Protocol Buffers, fields with their default value are left out, and 64-bit integers such as
-          revisions are strings.
+          each response is one line; only `roster call` indents its output. In YAML, each is a document, and `---` separates
+          them.
+        - As usual in the JSON form of Protocol Buffers, fields with their default value are left out, and 64-bit integers such
+          as revisions are strings.
         - If the output cannot be written, for example on a full disk, the exit code is 1. It is no error if the reader of a
           pipe, such as `head`, stops early.
 
@@ -101,15 +102,15 @@ final class CommandsPage {
 
         ## Durations, times and addresses
 
-        - Write a duration as `90s`, `1m30s`, `1.5 min` or `PT90S`. The units are `ms`, `s`, `m`, `h` and `d`. An option labelled
-          `SECONDS` or `MINUTES` also takes a number without a unit. In metadata and health checks, a duration must be one number
-          with one unit, such as `90s`.
+        - Write a duration as `90s`, `1m30s`, `1.5 min` or `PT90S`. The units are `ms`, `s`, `m`, `h` and `d`. An option
+          labelled `SECONDS` or `MINUTES` also takes a number without a unit. In metadata and health checks, a duration must be
+          one number with one unit, such as `90s`.
         - You can paste a time from a log: `14:03:12`, `2026-03-01 14:03:12,250`, `2026/03/01 14:03:12`,
-          `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. A time without an offset is local time. You can also give
-          a date, or an age such as `2h` for two hours ago. `--since` and `--at` warn you if the time is in the future.
+          `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. A time without an offset is local time. You can also
+          give a date, or an age such as `2h` for two hours ago. `--since` and `--at` warn you if the time is in the future.
         - Write an address as `HOST:PORT` or as a URL. Put an IPv6 address in brackets: `[2001:db8::7]:8080`.
-        - If the locale cannot decode an argument, as with Chinese text under `LC_ALL=C`, Roster reads it as UTF-8. If that fails
-          too, it rejects the argument.
+        - If the locale cannot decode an argument, as with Chinese text under `LC_ALL=C`, Roster reads it as UTF-8. If that
+          fails too, it rejects the argument.
 
         ## Client commands
         %s

@@ -49,8 +49,8 @@ final class ExitCodesPage {
         | command | code | if |
         |---|---|---|
         %s
-        If a cluster member does not respond, `why`, `callers`, `unused`, `addresses` and `versions` print what the other members
-        know, and exit with 1. Run the command again when all members are up.
+        If a cluster member does not respond, `why`, `callers`, `unused`, `addresses` and `versions` print what the other
+        members know, and exit with 1. Run the command again when all members are up.
 
         ## Server
 
