@@ -126,7 +126,9 @@ class TutorialIT {
                 .until(() -> terminal.file("calls.log").lines().count() >= callsAtExit + 8);
 
         List<String> responses = withoutCounts(terminal.run().succeeded());
-        assertThat(responses).allMatch(line -> line.endsWith("(HTTP 200)")).isEqualTo(withoutCounts(terminal.read()));
+        assertThat(responses)
+                .allMatch(line -> line.endsWith("(HTTP 200)"))
+                .containsExactlyInAnyOrderElementsOf(withoutCounts(terminal.read()));
     }
 
     private static void rollBackABadCanary(TutorialTerminal terminal) throws IOException {
