@@ -214,7 +214,12 @@ class CommandsIT {
                     "deployer",
                     "ROSTER_CA",
                     secured.authority().toString());
-            assertThat(run(server, login, "login").output()).contains("https://127.0.0.1:" + server.port());
+            String second = "127.0.0.1:" + server.grpcPort();
+            assertThat(run(server, login, "login", "--server=127.0.0.1:" + server.port() + ',' + second)
+                            .output())
+                    .contains("https://127.0.0.1:" + server.port() + ",https://" + second);
+            assertThat(run(server, Map.of("ROSTER_SERVER", second), "status").output())
+                    .contains("running for");
             assertThat(run(server, Map.of("ROSTER_SERVER", ""), "status").output())
                     .contains("running for");
             assertThat(run(other, Map.of(), "status").output())

@@ -109,7 +109,7 @@ public final class ConnectionOptions {
     /** No other server gets the saved token. Nor does it go with another certificate, whose subject it would replace. */
     private String savedToken(ServerAddress address, SavedLogin saved) {
         boolean hasSameCertificate = certificate == null || certificate.isSavedAs(saved.certificate());
-        return hasSameCertificate && url(address).equals(saved.server()) ? saved.token() : "";
+        return hasSameCertificate && saved.servers().contains(url(address)) ? saved.token() : "";
     }
 
     private ServerAddress address(String text, SavedLogin saved) {
@@ -139,7 +139,8 @@ public final class ConnectionOptions {
 
     /** All sub-paths of a port have the same certificate. */
     private static boolean hasTlsOf(SavedLogin saved, ServerAddress address) {
-        return (saved.server() + '/').startsWith("https://" + address.hostPort() + '/');
+        return saved.servers().stream()
+                .anyMatch(each -> (each + '/').startsWith("https://" + address.hostPort() + '/'));
     }
 
     private static String url(ServerAddress address) {
@@ -149,11 +150,19 @@ public final class ConnectionOptions {
     /** What later commands need to connect in the same way. */
     public SavedLogin toSave(Connection connection) {
         SavedLogin before = SavedLogin.read();
-        String url = url(connection.address());
+        // The other members of a cluster accept the same login, and take over while this one is down.
+        String urls = addresses()
+                .map(each -> address(each, before).candidates())
+                .flatMap(found -> found.stream().anyMatch(each -> url(each).equals(url(connection.address())))
+                        ? Stream.of(connection.address())
+                        : found.stream())
+                .map(ConnectionOptions::url)
+                .distinct()
+                .collect(Collectors.joining(","));
         String kept = hasTlsOf(before, connection.address()) ? before.authorities() : "";
         CertificateFiles files = certificateFor(connection.address(), before);
         return new SavedLogin(
-                url,
+                urls,
                 authorities == null ? kept : authorities.nameToSave("--ca"),
                 files == null ? "" : files.certificate().nameToSave("--cert"),
                 files == null ? "" : files.key().nameToSave("--key"),

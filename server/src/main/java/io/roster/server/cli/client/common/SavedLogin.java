@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
@@ -16,7 +17,7 @@ import java.util.Properties;
 /**
  * What {@code roster login} has saved for later commands. All is empty if there is nothing.
  *
- * @param server a URL
+ * @param server the URLs of one or several servers, separated by commas
  * @param authorities the file with the certificates to trust
  * @param certificate the file of {@code --cert}
  * @param key the file of {@code --key}
@@ -45,6 +46,10 @@ public record SavedLogin(String server, String authorities, String certificate, 
                 saved.getProperty("cert", ""),
                 saved.getProperty("key", ""),
                 saved.getProperty("token", ""));
+    }
+
+    List<String> servers() {
+        return List.of(server.split(",", -1));
     }
 
     /** Only its owner can read the file. */
