@@ -67,7 +67,8 @@ final class ClusterMembers implements MemberSource {
     public void checkChangeable() throws IOException {
         if (!isFile()) {
             throw new IOException(
-                    Setting.CLUSTER_MEMBERS.key() + " is " + text + ", which the server cannot edit; use file:PATH");
+                    Setting.CLUSTER_MEMBERS.key() + " is " + text
+                            + ", which the server cannot edit. Make a first change to durable data, so that the Raft log holds the members, or use file:PATH");
         }
         Path directory = Path.of(text.substring(FILE.length())).toAbsolutePath().resolveSibling("");
         if (!Files.isWritable(directory)) {

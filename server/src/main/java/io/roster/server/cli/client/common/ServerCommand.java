@@ -120,6 +120,10 @@ public abstract class ServerCommand {
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return code + text + "; the server may be too old for this command";
         }
+        if (status.getCode() == Status.Code.FAILED_PRECONDITION && status.getDescription() != null) {
+            // The name of this code would mean nothing to the user.
+            return status.getDescription();
+        }
         boolean isCut = text.contains("Network closed") || text.contains("http2 exception");
         if (cause == null && !isCut) {
             return code + text;
