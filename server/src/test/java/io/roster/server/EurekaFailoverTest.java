@@ -5,7 +5,7 @@ package io.roster.server;
 import static io.roster.server.EurekaRequests.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.proto.v1.EndStartupGraceRequest;
+import io.roster.proto.v1.GetServerRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -75,16 +75,20 @@ class EurekaFailoverTest extends Sites {
     void aServerThatHasLostItsStateSendsNoListsUntilEachClientHadTimeToReturn() throws IOException {
         ShiftedClocks clocks = new ShiftedClocks();
         Map<Setting, Object> cold =
-                Map.of(Setting.EUREKA_NAMESPACE, "public", Setting.WARM_START, false, Setting.STARTUP_GRACE, 600_000);
+                Map.of(Setting.EUREKA_NAMESPACE, "public", Setting.WARM_START, false, Setting.STARTUP_GRACE, 1_000);
         Site site = opened(new Site(folder.resolve("data"), cold, clocks::of));
         EurekaRequests eureka = EurekaRequests.to(site);
         assertThat(eureka.status("PUT /apps/ORDERS/a")).isEqualTo(404);
         eureka.register(instance("orders", "a", 1));
-        site.operator().endStartupGrace(EndStartupGraceRequest.getDefaultInstance());
+        clocks.skip(Duration.ofSeconds(5));
 
         assertThat(Stream.of("GET /apps", "GET /apps/delta", "GET /vips/orders").map(eureka::status))
                 .containsOnly(503);
-        clocks.skip(Duration.ofSeconds(35));
+        assertThat(site.operator()
+                        .getServer(GetServerRequest.getDefaultInstance())
+                        .getStartupGraceMs())
+                .isGreaterThan(1_000);
+        clocks.skip(Duration.ofSeconds(30));
         Site.eventually(() -> assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP"));
     }
 }

@@ -53,6 +53,7 @@ public final class StartupGrace {
     private volatile BooleanSupplier expectsRetries = () -> false;
     private volatile EarlierState earlier = EarlierState.UNKNOWN;
     private volatile long startMs;
+    private volatile long lateClientsMs;
 
     /** Since when hardly any client has connected. */
     private volatile long quietSinceMs;
@@ -105,6 +106,11 @@ public final class StartupGrace {
         }
     }
 
+    /** Lets it last for a time if lists may lack instances, because the clients of some protocol return only that late. */
+    public void awaitLateClients(long withinMs) {
+        lateClientsMs = withinMs;
+    }
+
     /** Lets it last while clients wait for the retry times that a rate limit has given them. */
     public void awaitRetries(BooleanSupplier areExpected) {
         expectsRetries = areExpected;
@@ -140,7 +146,12 @@ public final class StartupGrace {
 
     /** How long it may still last if no client connects: 0 if it is over, else at least 1. */
     public long remainingMs() {
-        return isOver ? 0 : Math.max(1, quietSinceMs + quietMs - loop.nowMs());
+        long nowMs = loop.nowMs();
+        return isOver ? 0 : Math.max(1, Math.max(quietSinceMs + quietMs - nowMs, lateClientsLeftMs(nowMs)));
+    }
+
+    private long lateClientsLeftMs(long nowMs) {
+        return mayMissInstances() ? startMs + lateClientsMs - nowMs : 0;
     }
 
     /**
@@ -178,7 +189,7 @@ public final class StartupGrace {
         boolean isRegistering =
                 nowMs - lastConnectMs < Math.min(REDO_MS, quietMs) && nowMs - quietSinceMs < 2 * quietMs;
         boolean isQuiet = nowMs - quietSinceMs >= quietMs && !isRegistering && !expectsRetries.getAsBoolean();
-        if (isQuiet || nowMs - startMs >= maxMs) {
+        if ((isQuiet && lateClientsLeftMs(nowMs) <= 0) || nowMs - startMs >= maxMs) {
             finish(nowMs);
         }
     }

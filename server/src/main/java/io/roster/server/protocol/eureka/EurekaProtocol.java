@@ -53,9 +53,6 @@ public final class EurekaProtocol implements Feature {
     private final EditCalls edits;
     private final HttpApi api = new EurekaApi();
 
-    /** Until this time, lists may lack instances that the server has lost in a restart. */
-    private volatile long incompleteUntilMs = Long.MIN_VALUE;
-
     public EurekaProtocol(
             String namespace,
             AuthorizedRegistry commands,
@@ -79,13 +76,7 @@ public final class EurekaProtocol implements Feature {
         this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations);
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(this::whyUnconfirmed);
-    }
-
-    @Override
-    public void start() {
-        if (startupGrace.mayMissInstances()) {
-            incompleteUntilMs = registry.nowMs() + RETURN_MS;
-        }
+        startupGrace.awaitLateClients(RETURN_MS);
     }
 
     @Override
@@ -126,7 +117,7 @@ public final class EurekaProtocol implements Feature {
     private void read(Router router, String path, RequestCall call) {
         router.add("GET", '/' + NAME + path, api, Permission.READ_ANY, exchange -> {
             usages.countRequest(exchange.caller().authenticatedName());
-            if (startupGrace.mayMissInstances() || registry.nowMs() < incompleteUntilMs) {
+            if (startupGrace.mayMissInstances()) {
                 throw startupGrace.refusal();
             }
             if (readIndex.mayBeStale()) {
