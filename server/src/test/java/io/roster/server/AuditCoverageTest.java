@@ -58,7 +58,7 @@ class AuditCoverageTest extends Sites {
     void eachRouteRecordsItsChangeWithItsResultAndWithoutSecrets() throws Exception {
         Path users = new UsersText().token(TOKEN, "operator", "operate *").in(folder.resolve("users.json"));
         Path keys = Files.write(folder.resolve("keys"), List.of(SecretKeys.newKey(), OLD_KEY));
-        site = site("data", Map.of(Setting.USERS, users, Setting.SECRET_KEYS, keys))
+        site = site("data", Map.of(Setting.USERS, users, Setting.SECRET_KEYS, keys, Setting.EUREKA_NAMESPACE, "public"))
                 .as(TOKEN);
         Set<String> routes = site.server().routes();
         Set<String> others = new TreeSet<>(routes);
@@ -213,7 +213,7 @@ class AuditCoverageTest extends Sites {
     }
 
     private HttpRequest request(String route, String input) throws IOException {
-        String[] parts = route.split(" ", 2);
+        String[] parts = route.replace("{app}", "SHOP").replace("{id}", "one").split(" ", 2);
         boolean isJson = input.startsWith("{");
         String type = "application/json";
         String body = isJson ? input : "";

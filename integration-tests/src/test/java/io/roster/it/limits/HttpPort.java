@@ -53,7 +53,7 @@ record HttpPort(int port) {
             return new Response(Response.Kind.ACCEPTED, start);
         }
         String rest = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        Response.Kind kind = status == 403
+        Response.Kind kind = status == 401 || status == 403
                 ? Response.Kind.DENIED
                 : rest.contains("the server failed") ? Response.Kind.FAILED : Response.Kind.REJECTED;
         return new Response(

@@ -231,7 +231,8 @@ class LargeResponsesIT {
         }
         for (var route : apis.routes().entrySet()) {
             if (route.getKey().startsWith("GET ")) {
-                readers.addAll(readersOf(route.getKey().substring("GET ".length()) + QUERY, route.getValue()));
+                readers.addAll(readersOf(
+                        route.getKey().substring("GET ".length()).replaceAll("[{}]", "") + QUERY, route.getValue()));
             }
         }
         return readers;

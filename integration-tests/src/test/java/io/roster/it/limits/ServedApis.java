@@ -44,6 +44,7 @@ record ServedApis(List<Descriptors.MethodDescriptor> methods, Map<String, Set<St
                 .set(Setting.USERS, users)
                 .set(Setting.DATA_DIR, data)
                 .set(Setting.DURABLE, true)
+                .set(Setting.EUREKA_NAMESPACE, "public")
                 .set(Setting.STARTUP_GRACE, 0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .start()) {

@@ -45,6 +45,7 @@ final class SmallServer implements AutoCloseable {
                 Map.of("_JAVA_OPTIONS", jvmOptions + " -Djava.rmi.server.hostname=127.0.0.1"),
                 "--users",
                 users.toString(),
+                "--eureka-namespace=public",
                 "--startup-grace",
                 "0",
                 "--checked-networks",

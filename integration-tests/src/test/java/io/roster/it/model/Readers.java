@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
@@ -39,6 +40,9 @@ import org.xbill.DNS.Type;
 final class Readers implements AutoCloseable {
     private static final int LARGEST_IN_DNS = 51_200;
     private static final int LARGEST_IN_XDS = 1_000_000;
+
+    private static final Pattern EUREKA_UP =
+            Pattern.compile("<ipAddr>([^<]+)</ipAddr><status>UP<.*?<port [^>]+>(\\d+)");
 
     final Server server;
     final Consumer consumer;
@@ -127,6 +131,9 @@ final class Readers implements AutoCloseable {
                                 each.getWeight() * largestWeight(oracle) / LARGEST_IN_DNS,
                                 true)),
                 inZone(oracle).map(each -> text(each, true)));
+        if (consumer.namespace().equals(Server.EUREKA_NAMESPACE)) {
+            assertEureka(oracle);
+        }
         // Prometheus scrapes all zones and disabled instances, and a label that changes would begin new time series.
         JsonNode targets = get(
                 consumer.healthyOnly()
@@ -166,6 +173,21 @@ final class Readers implements AutoCloseable {
 
     private double largestWeight(Oracle oracle) {
         return inZone(oracle).mapToDouble(Listed::weight).max().orElse(0);
+    }
+
+    /** Eureka has no views and no weights. Like Nacos's clients, its clients have no flag for a protected list. */
+    private void assertEureka(Oracle oracle) {
+        Server.Response response = server.http(consumer.host(), "GET /eureka/apps", "");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertSame(
+                "Eureka",
+                EUREKA_UP.matcher(response.body()).results().map(each -> each.group(1) + ':' + each.group(2)),
+                oracle
+                        .list(Consumer.plain(consumer.namespace(), consumer.zone())
+                                .overNacos(false))
+                        .stream()
+                        .filter(Listed::getsCalls)
+                        .map(each -> each.ip() + ':' + each.provider().port()));
     }
 
     private void assertNacos(String reader, JsonNode list, List<Listed> expected) {

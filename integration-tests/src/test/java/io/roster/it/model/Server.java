@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A real server in this process, which keeps its ports and its data over restarts. Used by one thread at a time. */
 final class Server implements AutoCloseable {
+    /** The child namespace, so that Eureka's lists also show inheritance. */
+    static final String EUREKA_NAMESPACE = "pr";
+
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES, JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
             .build();
@@ -48,6 +51,7 @@ final class Server implements AutoCloseable {
         settings = RosterServer.builder()
                 .port(port)
                 .set(Setting.DNS_PORT, 0)
+                .set(Setting.EUREKA_NAMESPACE, EUREKA_NAMESPACE)
                 .set(Setting.DATA_DIR, data)
                 .set(Setting.DURABLE, true)
                 .set(Setting.WARM_START, true)
