@@ -6,6 +6,7 @@
 export const languages = { en: 'English', zh: '中文' };
 
 const preferred = navigator.language.startsWith('zh') ? 'zh' : 'en';
+/** @type {string} */
 export const language = localStorage.getItem('language') in languages ? localStorage.getItem('language') : preferred;
 document.documentElement.lang = language;
 
