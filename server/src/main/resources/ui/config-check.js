@@ -23,7 +23,8 @@ export const Verdict = ({ check }) => html`
   <${Checked} check=${check} />`;
 
 /** The line and the column in an error. @param {Coded} coded */
-const placeIn = (coded) => coded?.arguments?.find(({ code }) => code === 'AT_LINE')?.arguments?.map(({ text }) => text);
+const placeIn = (coded) => coded?.arguments?.find((/** @type {{code?: string}} */ { code }) => code === 'AT_LINE')
+  ?.arguments?.map((/** @type {{text?: string}} */ { text }) => text);
 
 /**
  * A failed check with its place. Servers up to release 0.4 have that place only at the start of the message.
