@@ -53,7 +53,10 @@ final class RolloutFollower implements AutoCloseable {
         int shownPercent = 0;
         int pollsWithReason = 0;
         while (rollout.getState() == Rollout.State.STATE_RUNNING) {
-            boolean isDelivered = rollout.getReached() >= Math.max(1, rollout.getQuota()) || rollout.getHealthyMs() > 0;
+            // Clients need a moment to report. A line about missing reports would alarm the user at each step.
+            boolean isDelivered = rollout.getHealthyMs() > 0
+                    || (rollout.getReached() >= Math.max(1, rollout.getQuota())
+                            && rollout.getReason().isEmpty());
             if (isDelivered && rollout.getPercent() > shownPercent) {
                 shownPercent = rollout.getPercent();
                 show.accept(rollout);
