@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import com.google.common.collect.Lists;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceFacts;
@@ -82,8 +81,9 @@ public final class ServicePast {
         if (!state.test(now)) {
             return 0;
         }
-        for (FactChange change : Lists.reverse(level(service.namespace()).changes())) {
-            if (change instanceof FactChange.OfInstance one && one.key().equals(now.key())) {
+        List<FactChange> changes = level(service.namespace()).changes();
+        for (int i = changes.size() - 1; i >= 0; i--) {
+            if (changes.get(i) instanceof FactChange.OfInstance one && one.key().equals(now.key())) {
                 InstanceFacts before = one.before();
                 if (before == null || !state.test(before)) {
                     return before == null ? 0 : one.atMs();
