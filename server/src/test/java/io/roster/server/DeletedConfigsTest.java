@@ -55,7 +55,7 @@ class DeletedConfigsTest extends Sites {
                 .contains("second", "other")
                 .doesNotContain("first");
         assertThatThrownBy(() -> site.roster("config", "undelete", "kept"))
-                .hasMessageContaining("expected: it does not exist");
+                .hasMessageContaining("expected: that it does not exist");
         assertThatThrownBy(() -> site.roster("config", "undelete", "never")).hasMessageContaining("not found");
     }
 
