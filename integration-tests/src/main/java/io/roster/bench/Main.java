@@ -3,6 +3,8 @@
 package io.roster.bench;
 
 import io.roster.bench.load.BenchException;
+import io.roster.bench.peer.EurekaPeer;
+import io.roster.bench.peer.Peer;
 import io.roster.bench.process.LogLevel;
 import io.roster.bench.result.Figure;
 import io.roster.bench.result.HtmlReport;
@@ -19,6 +21,7 @@ import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.WireProtocol;
 import io.roster.bench.workload.Comparison;
+import io.roster.bench.workload.EurekaPolling;
 import io.roster.bench.workload.Growth;
 import io.roster.bench.workload.MeasuredServer;
 import io.roster.bench.workload.Plan;
@@ -31,8 +34,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.runner.Runner;
@@ -57,7 +62,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "WORKLOAD",
             completionCandidates = WorkloadNames.class,
             description =
-                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, peers (compares other registries), or jmh (micro-benchmarks of the registry core).")
+                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, peers (compares other registries), eureka (polling Eureka clients), or jmh (micro-benchmarks of the registry core).")
     private String workload = "";
 
     @Option(
@@ -144,6 +149,9 @@ public final class Main implements Callable<Integer> {
         if (PeerRun.NAME.equals(workload)) {
             return peers.run(plan, servers, clientLoops, this::printJson) ? 0 : 1;
         }
+        if (EurekaPolling.NAME.equals(workload)) {
+            return eureka() ? 0 : 1;
+        }
         if (Tenfold.NAME.equals(workload)) {
             tenfold();
             return 0;
@@ -166,6 +174,34 @@ public final class Main implements Callable<Integer> {
             HtmlReport.write(report, results);
         }
         return results.stream().anyMatch(Main::hasViolations) ? VIOLATIONS_FOUND : 0;
+    }
+
+    /** Returns false if a request has failed. */
+    private boolean eureka() {
+        EurekaPolling polling = new EurekaPolling(plan);
+        Peer eureka = new EurekaPeer();
+        try (ClientLoops loop = new ClientLoops(1)) {
+            servers.addOptions(List.of("--eureka-namespace=public"));
+            List<MeasuredServer> measured = new ArrayList<>(List.of(servers.server(eureka.wire(), loop)));
+            if (eureka.missing().isEmpty()) {
+                measured.add(servers.started(
+                        eureka.name(),
+                        eureka.wire(),
+                        loop,
+                        () -> eureka.launch(1).get(0),
+                        eureka.launch(1)));
+            } else {
+                System.err.println(eureka.name() + " is not compared: " + eureka.missing());
+            }
+            servers.awaitListening();
+            Result result = printed(polling.run(measured, progress(EurekaPolling.NAME)));
+            return Stream.of(result.server(), result.baseline())
+                    .filter(Objects::nonNull)
+                    .flatMap(series -> series.rounds().stream())
+                    .allMatch(round -> round.figures().getOrDefault(Figure.REFUSED, 0.0) == 0);
+        } finally {
+            servers.stop();
+        }
     }
 
     private void tenfold() throws IOException {
@@ -239,7 +275,7 @@ public final class Main implements Callable<Integer> {
         Workload wanted = Workloads.named(workload)
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
-                        + ", growth, tenfold, all, peers or jmh)"));
+                        + ", growth, tenfold, all, peers, eureka or jmh)"));
         if (!possible.contains(wanted)) {
             throw new BenchException("workload: " + workload + " with --wire=" + wireName
                     + (servers.canBeRepeated() ? "" : " and --target or --nodes") + " (expected: "

@@ -92,6 +92,19 @@ class BenchIT {
         assertThat(rounds(server, "TIME_AFTER_START")).hasSize(ROUNDS).allMatch(ms -> ms > 0);
     }
 
+    /** Beside a Eureka server if the profile {@code peers} has fetched it. */
+    @Test
+    @Timeout(value = 4, unit = TimeUnit.MINUTES)
+    void eurekaClientsGetListsWithoutFailures() throws IOException, InterruptedException {
+        JsonNode result = runOne("eureka");
+
+        for (String series : result.has("baseline") ? List.of("server", "baseline") : List.of("server")) {
+            assertThat(rounds(result.path(series), "REFUSED")).containsExactly(0.0, 0.0);
+            assertThat(rounds(result.path(series), "WHOLE_LIST").get(ROUNDS - 1))
+                    .isPositive();
+        }
+    }
+
     @Test
     @Tag("pre-release")
     @Timeout(value = 12, unit = TimeUnit.MINUTES)

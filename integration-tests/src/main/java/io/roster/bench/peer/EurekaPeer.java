@@ -13,7 +13,7 @@ import java.util.Map;
  * A Eureka server in the standalone mode of Spring Cloud's documentation. Tomcat keeps the connections of the clients
  * open, so that no time is spent on new ones.
  */
-final class EurekaPeer implements Peer {
+public final class EurekaPeer implements Peer {
 
     private static final PeerJars JARS = new PeerJars("eureka");
 

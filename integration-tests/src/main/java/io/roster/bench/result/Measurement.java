@@ -65,6 +65,11 @@ public final class Measurement {
         return seconds;
     }
 
+    /** The bytes that the clients have received in that time. */
+    public long received() {
+        return received;
+    }
+
     /** The figures per successful request. */
     public Round round(RequestStats stats) {
         return round(stats, stats.succeeded());
