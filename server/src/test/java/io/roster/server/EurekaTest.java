@@ -17,6 +17,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -160,6 +162,39 @@ class EurekaTest extends Sites {
             assertThat(new JsonMapper().readTree(plain).findValuesAsText("instanceId"))
                     .containsExactly("a", "b");
         }
+    }
+
+    /** The server also unpacks the list for a client without gzip, which verifies its checksum. */
+    @Test
+    void aListOfManySectionsHasEachChangeInBothFormats() throws Exception {
+        SortedSet<String> expected = new TreeSet<>();
+        assertListed(expected);
+        for (int i = 0; i < 40; i++) {
+            eureka.register(instance("app" + i, "a", 1));
+            expected.add("APP" + i + " a UP");
+        }
+        assertListed(expected);
+
+        eureka.register(instance("app17", "b", 2));
+        eureka.register(instance("App17", "c", 3));
+        eureka.register(instance("app30", "a", 1).put("status", "DOWN"));
+        assertThat(eureka.status("DELETE /apps/APP0/a")).isEqualTo(200);
+        expected.addAll(List.of("APP17 b UP", "APP17 c UP", "APP30 a DOWN"));
+        expected.removeAll(List.of("APP30 a UP", "APP0 a UP"));
+        assertListed(expected);
+        assertThat(eureka.get("/apps").at("/applications/apps__hashcode").asText())
+                .isEqualTo("DOWN_1_UP_40_");
+    }
+
+    private void assertListed(SortedSet<String> expected) throws Exception {
+        assertThat(eureka.list("/apps")).containsExactlyElementsOf(expected);
+        Document xml = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(eureka.with("Accept", "application/xml")
+                        .send("GET /apps", "")
+                        .body()
+                        .newInput());
+        assertThat(xml.getElementsByTagName("instance").getLength()).isEqualTo(expected.size());
     }
 
     @ParameterizedTest

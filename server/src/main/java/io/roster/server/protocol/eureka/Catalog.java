@@ -12,6 +12,7 @@ import com.google.common.collect.Multimaps;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** The services that Eureka's clients can see, at one moment. Immutable, apart from its cache. Thread: any. */
@@ -26,6 +27,7 @@ final class Catalog {
     final CatalogHistory history;
     final boolean hasZones;
 
+    private final ListMultimap<String, ListedService> byApplication;
     private final Supplier<ListMultimap<String, EurekaInstance>> byId = Suppliers.memoize(this::index);
     private final Cache<Object, byte[]> encoded =
             CacheBuilder.newBuilder().maximumSize(MAX_ENCODED).softValues().build();
@@ -33,12 +35,21 @@ final class Catalog {
     Catalog(Map<ServiceName, ListedService> services, CatalogHistory history) {
         this.services = services;
         this.history = history;
+        this.byApplication = Multimaps.index(services.values(), ListedService::application);
         this.hasZones = services.values().stream().anyMatch(ListedService::hasZones);
     }
 
     /** The instances with an ID, in any service and zone. */
     List<EurekaInstance> withId(String id) {
         return byId.get().get(id);
+    }
+
+    /** The same for one application. Unlike the other lookup, it needs no index of all instances. */
+    List<EurekaInstance> withId(String app, String id) {
+        return byApplication.get(EurekaInstance.applicationOf(app)).stream()
+                .map(each -> each.byId("").get(id))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Encodes a response once. Concurrent requests for it wait for the first. */

@@ -72,10 +72,10 @@ final class Catalogs implements AutoCloseable {
         return next;
     }
 
-    /** The instances with an ID in the latest catalog, which may be outdated. */
-    List<EurekaInstance> lastKnown(String id) {
+    /** The instances with an ID in an application of the latest catalog, which may be outdated. */
+    List<EurekaInstance> lastKnown(String app, String id) {
         Build last = latest();
-        return last == null ? List.of() : last.catalog().withId(id);
+        return last == null ? List.of() : last.catalog().withId(app, id);
     }
 
     @Override
@@ -146,8 +146,8 @@ final class Catalogs implements AutoCloseable {
 
     private ListedService listed(ServiceFacts facts, @Nullable ListedService before) {
         long revision = registry.snapshot(facts.source().service()).revision();
-        return before != null && before.revision() == revision && before.facts().equals(facts)
+        return before != null && before.isBuiltFrom(facts, revision)
                 ? before
-                : ListedService.of(facts, revision, registry.histories().wallClockMs());
+                : new ListedService(facts, revision, registry.histories().wallClockMs());
     }
 }

@@ -3,21 +3,21 @@
 package io.roster.server.protocol.eureka;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableTable;
-import com.google.common.collect.Table;
-import com.google.common.collect.TreeBasedTable;
+import com.google.common.collect.Multiset;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Limits;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The documents of Eureka's responses. The fields of an instance are made only when it is written. Thread: any. */
 record EurekaDocuments(EurekaFormat format, Limits limits) {
@@ -32,30 +32,44 @@ record EurekaDocuments(EurekaFormat format, Limits limits) {
     private static final Map<String, String> DATA_CENTER =
             ImmutableMap.of("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name", "MyOwn");
 
-    /** Instances by their application and their ID. */
-    static Table<String, String, EurekaInstance> byApplication(Stream<EurekaInstance> instances) {
-        Table<String, String, EurekaInstance> table = TreeBasedTable.create();
-        // A client holds one instance for each ID. An address in two clusters must not hide its healthy registration.
-        instances.forEach(each -> table.row(each.application())
-                .merge(each.id(), each, (first, other) -> first.status() == EurekaStatus.UP ? first : other));
-        return table;
+    Map<String, ?> applications(Collection<ListedApplication> applications) {
+        return applications(hash(applications), elements(applications));
     }
 
-    Map<String, ?> applications(Table<String, String, EurekaInstance> instances) {
-        return applications(instances, hash(instances), each -> "ADDED");
+    /** The document of a list with a gap where its {@link #elements} belong. */
+    Map<String, ?> frame(Collection<ListedApplication> applications) {
+        return applications(hash(applications), List.of());
+    }
+
+    Collection<?> elements(Collection<ListedApplication> applications) {
+        return applications.stream()
+                .map(each -> application(each.name(), each.instances().values(), any -> "ADDED"))
+                .toList();
     }
 
     /** The changed instances in their present state, and the hash of the whole list. */
-    Map<String, ?> delta(Table<String, String, EurekaInstance> changed, Table<String, String, EurekaInstance> whole) {
-        Table<String, String, EurekaInstance> present = byApplication(changed.values().stream()
-                .map(each -> Objects.requireNonNullElse(whole.get(each.application(), each.id()), each)));
+    Map<String, ?> delta(Stream<EurekaInstance> changed, Map<String, ListedApplication> whole) {
+        Map<String, List<EurekaInstance>> byApplication =
+                changed.collect(Collectors.groupingBy(EurekaInstance::application, TreeMap::new, Collectors.toList()));
         return applications(
-                present, hash(whole), each -> whole.contains(each.application(), each.id()) ? "MODIFIED" : "DELETED");
+                hash(whole.values()),
+                Collections2.transform(
+                        byApplication.entrySet(),
+                        each -> changes(each.getKey(), each.getValue(), whole.get(each.getKey()))));
+    }
+
+    private Map<String, ?> changes(String name, List<EurekaInstance> changed, @Nullable ListedApplication now) {
+        Map<String, EurekaInstance> present = now == null ? Map.of() : now.instances();
+        return application(
+                name,
+                EurekaInstance.byId(changed.stream().map(each -> present.getOrDefault(each.id(), each)))
+                        .values(),
+                each -> present.containsKey(each.id()) ? "MODIFIED" : "DELETED");
     }
 
     /** The delta for a client that needs the whole list. */
     Map<String, ?> reload() {
-        return applications(ImmutableTable.of(), NO_HASH, each -> "ADDED");
+        return applications(NO_HASH, List.of());
     }
 
     Map<String, ?> application(String name, Collection<EurekaInstance> instances) {
@@ -66,13 +80,9 @@ record EurekaDocuments(EurekaFormat format, Limits limits) {
         return Map.of("instance", fields(instance, "ADDED"));
     }
 
-    private Map<String, ?> applications(
-            Table<String, String, EurekaInstance> instances, String hash, Function<EurekaInstance, String> action) {
+    private static Map<String, ?> applications(String hash, Collection<?> applications) {
         // The Python client ignores a delta with the version of its last one, which may have come from any member.
         int version = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        Collection<?> applications = Collections2.transform(
-                instances.rowMap().entrySet(),
-                each -> application(each.getKey(), each.getValue().values(), action));
         return Map.of(
                 "applications",
                 ImmutableMap.of(
@@ -91,11 +101,13 @@ record EurekaDocuments(EurekaFormat format, Limits limits) {
     }
 
     /** Eureka's hash only counts the instances in each state, in alphabetical order: {@code DOWN_1_UP_5_}. */
-    private static String hash(Table<String, String, EurekaInstance> instances) {
-        Map<String, Integer> counts = new TreeMap<>();
-        instances.values().forEach(each -> counts.merge(each.status().name(), 1, Integer::sum));
-        return counts.entrySet().stream()
-                .map(each -> each.getKey() + '_' + each.getValue() + '_')
+    private static String hash(Collection<ListedApplication> applications) {
+        Multiset<EurekaStatus> counts = EnumMultiset.create(EurekaStatus.class);
+        applications.forEach(
+                application -> application.instances().values().forEach(each -> counts.add(each.status())));
+        return counts.elementSet().stream()
+                .map(each -> each.name() + '_' + counts.count(each) + '_')
+                .sorted()
                 .collect(Collectors.joining());
     }
 

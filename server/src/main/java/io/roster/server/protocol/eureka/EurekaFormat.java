@@ -6,11 +6,15 @@ import com.google.common.xml.XmlEscapers;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Json;
 import java.io.BufferedWriter;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 
@@ -19,17 +23,25 @@ import java.util.Objects;
  * any.
  */
 enum EurekaFormat {
-    JSON("application/json", "overriddenStatus"),
-    XML("application/xml", "overriddenstatus");
+    JSON("application/json", "overriddenStatus", ",", "]}}"),
+    XML("application/xml", "overriddenstatus", "", "</applications>");
 
     final String contentType;
 
     /** The one field that the two formats spell differently. */
     final String overrideField;
 
-    EurekaFormat(String contentType, String overrideField) {
+    /** What stands between two applications of a list. */
+    final String separator;
+
+    /** What follows the last application of a list. */
+    final String listEnd;
+
+    EurekaFormat(String contentType, String overrideField, String separator, String listEnd) {
         this.contentType = contentType;
         this.overrideField = overrideField;
+        this.separator = separator;
+        this.listEnd = listEnd;
     }
 
     /** As in Eureka, a client gets XML unless it asks for JSON. */
@@ -40,6 +52,25 @@ enum EurekaFormat {
     /** The name that a metadata key has in a document. */
     String key(String metadataKey) {
         return this == JSON ? metadataKey : XmlNames.encode(metadataKey);
+    }
+
+    byte[] bytes(Map<String, ?> document) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            write(document, bytes);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Consecutive elements of a field, as they stand in a document. */
+    byte[] elements(String field, Collection<?> elements) {
+        if (this == XML) {
+            return bytes(Map.of(field, elements));
+        }
+        byte[] array = Json.bytes(elements);
+        return Arrays.copyOfRange(array, 1, array.length - 1);
     }
 
     /** Writes a document and leaves the stream open. */

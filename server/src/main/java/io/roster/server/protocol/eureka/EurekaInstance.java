@@ -2,15 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import com.google.common.collect.ImmutableSortedMap;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.Zones;
 import io.roster.server.text.Text;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,15 @@ record EurekaInstance(ServiceName service, Instance values, String zone, EurekaS
             return EurekaStatus.UP;
         }
         return reported == EurekaStatus.UNKNOWN ? reported : EurekaStatus.DOWN;
+    }
+
+    /** A client holds one instance for each ID. An address in two clusters must not hide its healthy registration. */
+    static Map<String, EurekaInstance> byId(Stream<EurekaInstance> instances) {
+        return instances.collect(ImmutableSortedMap.toImmutableSortedMap(
+                Comparator.naturalOrder(),
+                EurekaInstance::id,
+                each -> each,
+                (first, other) -> first.status() == EurekaStatus.UP ? first : other));
     }
 
     /** Eureka's names are in upper case. */

@@ -73,7 +73,7 @@ final class EurekaRegistrations {
         Predicate<ServiceName> readable = commands.access().readable(exchange.caller());
         Predicate<Registration> matches =
                 each -> isNamed(each, app, id) && readable.test(each.service()) && isMeant.test(each);
-        List<Registration> known = at(catalogs.lastKnown(id), exchange.from(), matches);
+        List<Registration> known = at(catalogs.lastKnown(app, id), exchange.from(), matches);
         return known.isEmpty()
                 ? catalogs.current().thenApply(catalog -> at(catalog.withId(id), exchange.from(), matches))
                 : CompletableFuture.completedFuture(known);

@@ -8,18 +8,42 @@ import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import java.util.List;
+import java.util.Map;
 
-/**
- * One service of a {@link Catalog}. Immutable.
- *
- * @param revision of its list; a slow start changes the list while the facts stay the same
- * @param instances for consumers without a zone
- */
-record ListedService(ServiceFacts facts, long revision, long atMs, List<EurekaInstance> instances) {
+/** One service of a {@link Catalog}. Catalogs share the same object while the service does not change. Immutable. */
+final class ListedService {
 
-    /** @param atMs the time on the wall clock */
-    static ListedService of(ServiceFacts facts, long revision, long atMs) {
-        return new ListedService(facts, revision, atMs, list(facts, "", atMs));
+    private final ServiceFacts facts;
+    private final long revision;
+    private final long atMs;
+    private final String application;
+    private final List<EurekaInstance> instances;
+    private final Map<String, EurekaInstance> byId;
+
+    /**
+     * @param revision of its list; a slow start changes the list while the facts stay the same
+     * @param atMs the time on the wall clock
+     */
+    ListedService(ServiceFacts facts, long revision, long atMs) {
+        this.facts = facts;
+        this.revision = revision;
+        this.atMs = atMs;
+        this.application = EurekaInstance.applicationOf(facts.service().name());
+        this.instances = list(facts, "", atMs);
+        this.byId = EurekaInstance.byId(instances.stream());
+    }
+
+    boolean isBuiltFrom(ServiceFacts otherFacts, long otherRevision) {
+        return revision == otherRevision && facts.equals(otherFacts);
+    }
+
+    String application() {
+        return application;
+    }
+
+    /** For consumers without a zone. */
+    List<EurekaInstance> instances() {
+        return instances;
     }
 
     ServiceName name() {
@@ -31,8 +55,9 @@ record ListedService(ServiceFacts facts, long revision, long atMs, List<EurekaIn
         return facts.source().settings().policy().sameZone() > 0;
     }
 
-    List<EurekaInstance> instancesFor(String zone) {
-        return zone.isEmpty() || !hasZones() ? instances : list(facts, zone, atMs);
+    /** The instances that consumers in a zone get, sorted by their IDs. */
+    Map<String, EurekaInstance> byId(String zone) {
+        return zone.isEmpty() || !hasZones() ? byId : EurekaInstance.byId(list(facts, zone, atMs).stream());
     }
 
     /** Like Nacos's clients, Eureka's have no flag for the protection threshold: protected instances must look healthy. */

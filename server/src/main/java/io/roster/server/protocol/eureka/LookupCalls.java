@@ -4,7 +4,6 @@ package io.roster.server.protocol.eureka;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Table;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
@@ -14,12 +13,12 @@ import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that read lists. A client sees only the services that it may read. Thread: any, but no event loop. */
@@ -32,6 +31,7 @@ final class LookupCalls {
     private final AccessControl access;
     private final Catalogs catalogs;
     private final LongAdder queries;
+    private final WholeListEncoder wholeLists = new WholeListEncoder();
 
     /** When each host last got a list or a delta from this server. */
     private final Cache<Poller, Poll> polls =
@@ -57,7 +57,10 @@ final class LookupCalls {
         exchange.answerWhen(catalogs.current(), catalog -> {
             Lookup lookup = new Lookup(exchange, catalog);
             lookup.recordPoll();
-            lookup.sendShared("apps", () -> lookup.documents.applications(lookup.instances(name -> true)));
+            lookup.sendShared(
+                    "apps",
+                    () -> wholeLists.encode(
+                            lookup.documents, lookup.applications(name -> true).values()));
         });
     }
 
@@ -71,7 +74,10 @@ final class LookupCalls {
             if (lookup.mayGetDelta()) {
                 lookup.recordPoll();
                 lookup.sendShared(
-                        "delta", () -> lookup.documents.delta(lookup.changed(), lookup.instances(name -> true)));
+                        "delta",
+                        () -> CompressedResponse.encode(
+                                lookup.documents.format(),
+                                lookup.documents.delta(lookup.changed(), lookup.applications(name -> true))));
             } else {
                 lookup.send(lookup.documents.reload());
             }
@@ -82,19 +88,20 @@ final class LookupCalls {
     void vip(Exchange exchange, String vip) {
         exchange.answerWhen(catalogs.current(), catalog -> {
             Lookup lookup = new Lookup(exchange, catalog);
-            lookup.send(lookup.documents.applications(lookup.instances(vip::equalsIgnoreCase)));
+            lookup.send(lookup.documents.applications(
+                    lookup.applications(vip::equalsIgnoreCase).values()));
         });
     }
 
     void application(Exchange exchange, String app) {
         exchange.answerWhen(catalogs.current(), catalog -> {
             Lookup lookup = new Lookup(exchange, catalog);
-            Collection<EurekaInstance> found =
-                    lookup.instances(app::equalsIgnoreCase).values();
-            if (found.isEmpty()) {
+            ListedApplication found = lookup.applications(app::equalsIgnoreCase).get(EurekaInstance.applicationOf(app));
+            if (found == null) {
                 throw HttpError.of(404, "Application " + app + " has no instances.");
             }
-            lookup.send(lookup.documents.application(EurekaInstance.applicationOf(app), found));
+            lookup.send(
+                    lookup.documents.application(found.name(), found.instances().values()));
         });
     }
 
@@ -133,20 +140,19 @@ final class LookupCalls {
             queries.increment();
         }
 
-        Table<String, String, EurekaInstance> instances(Predicate<String> isWanted) {
+        Map<String, ListedApplication> applications(Predicate<String> isWanted) {
             List<ListedService> services = catalog.services.values().stream()
                     .filter(each -> isWanted.test(each.name().name()) && principal.may(Role.READ, each.name()))
                     .toList();
             // The client may call any of them, so none counts as unused.
             services.forEach(each -> registry.lists().query(each.name(), View.ALL, () -> ""));
-            return EurekaDocuments.byApplication(
-                    services.stream().flatMap(each -> each.instancesFor(audience.zone()).stream()));
+            return ListedApplication.of(services, audience.zone());
         }
 
-        Table<String, String, EurekaInstance> changed() {
-            return EurekaDocuments.byApplication(catalog.history.changes().stream()
+        Stream<EurekaInstance> changed() {
+            return catalog.history.changes().stream()
                     .map(CatalogHistory.Change::instance)
-                    .filter(each -> principal.may(Role.READ, each.service())));
+                    .filter(each -> principal.may(Role.READ, each.service()));
         }
 
         boolean mayGetDelta() {
@@ -162,10 +168,9 @@ final class LookupCalls {
             polls.put(poller, new Poll(audience, registry.nowMs()));
         }
 
-        void sendShared(String path, Supplier<Map<String, ?>> document) {
+        void sendShared(String path, Supplier<byte[]> encoder) {
             EurekaFormat format = documents.format();
-            byte[] gzipped = catalog.encoded(
-                    new Encoding(audience, format, path), () -> CompressedResponse.encode(format, document.get()));
+            byte[] gzipped = catalog.encoded(new Encoding(audience, format, path), encoder);
             CompressedResponse.send(exchange, format, gzipped);
         }
 
