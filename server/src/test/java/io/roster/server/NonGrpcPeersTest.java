@@ -3,11 +3,8 @@
 package io.roster.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.channelz.v1.ChannelzGrpc;
 import io.grpc.channelz.v1.GetServerSocketsRequest;
 import io.grpc.channelz.v1.GetServersRequest;
@@ -88,7 +85,7 @@ class NonGrpcPeersTest {
                 connect(server, words);
             }
             // Only the connection of this client is left. The server may accept the last ones late.
-            while (sockets(channelz) != 1) {
+            while (sockets(channelz, server.grpcPort()) != 1) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
         } finally {
@@ -102,22 +99,17 @@ class NonGrpcPeersTest {
         }
     }
 
-    private static int sockets(ChannelzGrpc.ChannelzBlockingStub channelz) {
-        return channelz.getServers(GetServersRequest.getDefaultInstance()).getServerList().stream()
-                .mapToInt(each -> sockets(channelz, each.getRef().getServerId()))
-                .sum();
-    }
-
-    private static int sockets(ChannelzGrpc.ChannelzBlockingStub channelz, long server) {
-        try {
-            return channelz.getServerSockets(GetServerSocketsRequest.newBuilder()
-                            .setServerId(server)
-                            .build())
-                    .getSocketRefCount();
-        } catch (StatusRuntimeException ended) {
-            // A server of an earlier test has ended since the list was made.
-            assertThat(ended.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-            return 0;
-        }
+    /** Channelz also lists the servers of other tests in this process. */
+    private static int sockets(ChannelzGrpc.ChannelzBlockingStub channelz, int port) {
+        long own = channelz.getServers(GetServersRequest.getDefaultInstance()).getServerList().stream()
+                .filter(each -> each.getListenSocketList().stream()
+                        .anyMatch(socket -> socket.getName().contains(":" + port + ']')))
+                .findFirst()
+                .orElseThrow()
+                .getRef()
+                .getServerId();
+        return channelz.getServerSockets(
+                        GetServerSocketsRequest.newBuilder().setServerId(own).build())
+                .getSocketRefCount();
     }
 }

@@ -67,7 +67,7 @@ public enum RolloutText implements Template {
     VALID_PLACEHOLDER("=~ before $instances, which is a regular expression"),
     STARTUP_FAILED("no client has started successfully with the new content: {0}"),
     STOPPED_IN_ORDER("{0} of the chosen clients shut down gracefully"),
-    DETAILS_HIDDEN("{0}; the details are hidden, because they name clients of a child namespace for which"
+    DETAILS_HIDDEN("{0}; the details are not shown, because they name clients of a child namespace for which"
             + " you lack permission"),
     ROLLOUT_WAITING("waiting"),
     ROLLOUT_PAUSED("paused"),

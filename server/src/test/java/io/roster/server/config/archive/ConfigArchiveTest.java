@@ -95,7 +95,7 @@ class ConfigArchiveTest {
         assertThatThrownBy(() -> readWith(lists + "metadata:\n- {group: g, dataId: a, desc: *a15}"))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("line 18, column 31: a list, a map or an alias")
-                .hasMessageContaining("expected: a text");
+                .hasMessageContaining("expected: a string");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ConfigArchiveTest {
         assertThat(attributes.type()).isNull();
         for (String wrong : List.of("desc: [x]", "desc: {x: y}", "[x]: y")) {
             assertThatThrownBy(() -> readWith("metadata: [{group: g, dataId: a, " + wrong + "}]"))
-                    .hasMessageContaining("expected: a text");
+                    .hasMessageContaining("expected: a string");
         }
     }
 
