@@ -58,6 +58,8 @@ class ArgumentsTest {
             "SavedLogin",
             "Logging",
             "OutOfMemoryExit",
+            // The times in a sentence of the server, which it shows in the local time zone.
+            "StateText",
             // The draft for the editor.
             "ConfigChanges",
             // The files within a directory.
