@@ -59,13 +59,25 @@ class EurekaAccessTest extends Sites {
                     .isEqualTo(401);
             assertThat(as(reader).send(route, body).status()).as(route).isEqualTo(route.startsWith("GET") ? 200 : 403);
             for (EurekaRequests other : List.of(as(outsider), anonymous.as("shop", "secret"))) {
-                assertThat(other.send(route, body).text()).as(route).doesNotContain("host-9");
+                assertThat(other.with("Accept", "*/*").send(route, body).text())
+                        .as(route)
+                        .doesNotContain("host-9");
             }
         });
         assertThat(as(operator).list("/apps")).containsExactly("ORDERS a UP");
         assertThat(site.list("prod/orders"))
                 .singleElement()
                 .matches(each -> each.getPort() == 1 && !each.containsMetadata("value"));
+    }
+
+    @Test
+    void anErrorHasNoBodyThatSpringsClientWouldParseAsJson() {
+        for (String request : List.of("GET /apps", "PUT /apps/ORDERS/a")) {
+            assertThat(anonymous.send(request, "").status()).isEqualTo(401);
+            assertThat(anonymous.send(request, "").text()).isEmpty();
+            assertThat(anonymous.with("Accept", "*/*").send(request, "").text()).isNotBlank();
+        }
+        assertThat(anonymous.tryToRegister(instance("orders", "b", 2)).text()).isNotBlank();
     }
 
     @Test

@@ -27,7 +27,14 @@ final class EurekaApi implements HttpApi {
         if (error.status() == 401) {
             exchange.setHeader("WWW-Authenticate", "Basic realm=\"Roster\", charset=\"UTF-8\"");
         }
-        exchange.text(error.status(), error.text() + '\n');
+        // Spring's client parses the response to a heartbeat or lookup, and would log that failure instead of the
+        // status.
+        if (EurekaFormat.acceptedBy(exchange) == EurekaFormat.JSON
+                && !exchange.method().equals("POST")) {
+            exchange.empty(error.status());
+        } else {
+            exchange.text(error.status(), error.text() + '\n');
+        }
     }
 
     @Override
