@@ -226,6 +226,23 @@ class EurekaTest extends Sites {
         assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=OFF")).isEqualTo(400);
     }
 
+    @ParameterizedTest
+    @CsvSource({"DOWN, UP", "UP, UNKNOWN"})
+    void aClientReportsItsStatusAgainWhenAnOverrideIsRemoved(String reported, String override) {
+        String heartbeat = "PUT /apps/ORDERS/a?lastDirtyTimestamp=1000&status=" + reported;
+        eureka.register(instance("orders", "a", 1).put("status", reported));
+        assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=" + override)).isEqualTo(200);
+        assertThat(eureka.status(heartbeat)).isEqualTo(200);
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a " + override);
+
+        assertThat(eureka.status("DELETE /apps/ORDERS/a/status")).isEqualTo(200);
+
+        assertThat(eureka.status(heartbeat)).isEqualTo(404);
+        eureka.register(instance("orders", "a", 1).put("status", reported));
+        assertThat(eureka.status(heartbeat)).isEqualTo(200);
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a " + reported);
+    }
+
     @Test
     void aMetadataUpdateReachesOtherProtocolsAndKeepsTheOtherEntries() {
         ObjectNode sent = instance("orders", "a", 1);

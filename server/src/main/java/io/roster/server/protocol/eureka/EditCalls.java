@@ -56,13 +56,18 @@ final class EditCalls {
         });
     }
 
-    /** Without a value, the instance has the status that it has reported. */
+    /**
+     * Without a value, the instance has the status that it has reported. An override with UP or UNKNOWN has replaced that
+     * one, so the client is made to register again at its next heartbeat, as in Eureka.
+     */
     void removeOverride(Exchange exchange, String app, String id) {
         String value = exchange.parameters().find("value");
         EurekaStatus status = value == null ? null : status(value);
         edit(exchange, app, id, "Eureka.RemoveStatusOverride", List.of(), metadata -> {
             metadata.remove(EurekaMetadata.OVERRIDDEN_STATUS);
-            if (status != null) {
+            if (status == null) {
+                metadata.remove(EurekaMetadata.CHANGED_AT);
+            } else {
                 metadata.put(EurekaMetadata.STATUS, status.name());
                 metadata.remove(EurekaMetadata.STATUS, EurekaStatus.UP.name());
             }
