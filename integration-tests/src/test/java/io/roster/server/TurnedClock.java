@@ -4,6 +4,7 @@ package io.roster.server;
 
 import io.roster.server.loop.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ public final class TurnedClock {
     private static final long LONG_MS = 600_000;
 
     private final AtomicLong aheadMs = new AtomicLong();
+    private final AtomicLong skippedMs = new AtomicLong();
     private final Set<Alarm> alarms = ConcurrentHashMap.newKeySet();
 
     private record Alarm(EventLoop loop, AtomicLong dueMs, long periodMs, Runnable task) {}
@@ -30,6 +32,12 @@ public final class TurnedClock {
 
     public long wallClockMs() {
         return System.currentTimeMillis() + aheadMs.get();
+    }
+
+    /** Turns the monotonic clock too, which ages leases and caches. No timer runs earlier for it. */
+    public void skip(Duration time) {
+        aheadMs.addAndGet(time.toMillis());
+        skippedMs.addAndGet(time.toMillis());
     }
 
     /** Returns when the timers of this hour have run. */
@@ -95,7 +103,7 @@ public final class TurnedClock {
 
         @Override
         public long nowMs() {
-            return real.nowMs();
+            return real.nowMs() + skippedMs.get();
         }
 
         @Override
