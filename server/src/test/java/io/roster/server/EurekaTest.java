@@ -244,6 +244,17 @@ class EurekaTest extends Sites {
     }
 
     @Test
+    void anOverrideWithUnknownAlsoOutlastsARegistration() {
+        eureka.register(instance("orders", "a", 1));
+        assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=UNKNOWN")).isEqualTo(200);
+        eureka.register(instance("orders", "a", 1));
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UNKNOWN");
+
+        assertThat(eureka.status("DELETE /apps/ORDERS/a/status")).isEqualTo(200);
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP");
+    }
+
+    @Test
     void aMetadataUpdateReachesOtherProtocolsAndKeepsTheOtherEntries() {
         ObjectNode sent = instance("orders", "a", 1);
         sent.putObject("metadata").put("kept", "1");

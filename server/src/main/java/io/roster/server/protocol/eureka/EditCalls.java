@@ -47,17 +47,14 @@ final class EditCalls {
         EurekaStatus status = status(exchange.parameters().required("value"));
         edit(exchange, app, id, "Eureka.OverrideStatus", List.of(status.name()), metadata -> {
             metadata.put(EurekaMetadata.OVERRIDDEN_STATUS, status.name());
-            // This value means that there is no override, so only the reported status can have it.
-            if (status == EurekaStatus.UNKNOWN) {
-                metadata.put(EurekaMetadata.STATUS, status.name());
-            } else if (status == EurekaStatus.UP) {
+            if (status == EurekaStatus.UP) {
                 metadata.remove(EurekaMetadata.STATUS);
             }
         });
     }
 
     /**
-     * Without a value, the instance has the status that it has reported. An override with UP or UNKNOWN has replaced that
+     * Without a value, the instance has the status that it has reported. An override with UP has replaced that
      * one, so the client is made to register again at its next heartbeat, as in Eureka.
      */
     void removeOverride(Exchange exchange, String app, String id) {

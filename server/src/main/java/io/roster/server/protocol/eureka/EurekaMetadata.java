@@ -79,8 +79,9 @@ final class EurekaMetadata {
     }
 
     static EurekaStatus status(Map<String, String> metadata) {
-        return EurekaStatus.of(metadata.getOrDefault(STATUS, "UP"))
-                .overriddenBy(EurekaStatus.of(metadata.get(OVERRIDDEN_STATUS)));
+        EurekaStatus reported = EurekaStatus.of(metadata.getOrDefault(STATUS, "UP"));
+        String override = metadata.get(OVERRIDDEN_STATUS);
+        return override == null ? reported : reported.overriddenBy(EurekaStatus.of(override));
     }
 
     /** The number under a key; 0 if there is none. */

@@ -32,6 +32,6 @@ enum EurekaStatus {
 
     /** As in Eureka, an override does not hide that an instance has reported itself as not ready. */
     EurekaStatus overriddenBy(EurekaStatus override) {
-        return isHealthy() && override != UNKNOWN ? override : this;
+        return isHealthy() ? override : this;
     }
 }
