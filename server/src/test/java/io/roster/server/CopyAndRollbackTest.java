@@ -149,6 +149,8 @@ class CopyAndRollbackTest {
         assertThat(run(0, "config copy NAME -n preview --to prod")).contains("inherited from staging");
 
         publish(version("prod", "pool: 2\n"));
+        assertThat(run(3, "config copy NAME -n prod --to preview --dry-run -o yaml"))
+                .containsPattern("revision: .?[1-9]");
         assertThat(run(1, "config copy NAME -n prod --to preview")).contains("inherits a different version");
         assertThat(run(0, "config copy NAME -n prod --to preview --overwrite")).contains("no longer inherits");
         assertThat(stored("preview").getContent()).isEqualTo("pool: 2\n");

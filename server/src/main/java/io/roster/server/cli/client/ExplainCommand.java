@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /** The command {@code explain}. */
 @Command(
         description =
-                "Shows the state of an instance with its cause, and whether consumers receive it. For a call that failed earlier, use why.")
+                "Shows the state of an instance with its cause, and whether consumers receive it. For a call that failed earlier, use why. Needs the role operate.")
 final class ExplainCommand extends ServerCommand {
 
     @Mixin

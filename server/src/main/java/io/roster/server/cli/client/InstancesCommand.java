@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 /** The command {@code instances}. */
 @Command(
         description =
-                "Lists the instances of a service with their states, including those that consumers do not receive.")
+                "Lists the instances of a service with their states, including those that consumers do not receive. Needs the role operate.")
 final class InstancesCommand extends ServerCommand {
 
     @Mixin

@@ -22,6 +22,7 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -131,8 +132,10 @@ final class ServiceCommands {
                 request.setDeclaration(declaration).setExpectedRevision(summary.getSettingsRevision());
             }
             if (request.hasDeclaration() || request.hasProtectionThreshold()) {
+                Optional<String> missing = summary.hasService() ? Optional.empty() : explainNotFound(server);
                 summary = server.operator()
                         .setService(request.setService(service.ref()).build());
+                missing.ifPresent(hint -> invocation.warn("a service without instances was created. " + hint));
             }
             if (!summary.getInheritedFrom().isEmpty()) {
                 invocation.warn("the service is inherited, so the rules of namespace " + summary.getInheritedFrom()
@@ -142,7 +145,9 @@ final class ServiceCommands {
             rules.keySet()
                     .forEach(key ->
                             table.row(key.substring(key.indexOf('.') + 1), declaration.getMetadataOrDefault(key, OFF)));
-            table.row("protection-threshold", summary.getProtectionThreshold());
+            table.row(
+                    "protection-threshold",
+                    summary.getProtectionThreshold() == 0 ? OFF : summary.getProtectionThreshold());
             print(summary, table, out);
         }
 

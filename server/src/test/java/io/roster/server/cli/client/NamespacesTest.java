@@ -194,9 +194,19 @@ class NamespacesTest {
         assertThat(works("service get mail -n other")).contains("team=a");
         assertThat(works("service set mail -n other --protection-threshold off --same-zone off"))
                 .containsPattern("same-zone +off")
-                .containsPattern("protection-threshold +0.0");
+                .containsPattern("protection-threshold +off");
         assertThat(fails(2, "service set mail -n other --protection-threshold 30"))
                 .contains("a number from 0 to 1");
+    }
+
+    @Test
+    void settingRulesInTheWrongNamespaceWarnsThatItCreatesAService() {
+        works("service set rules -n other --slow-start 60s");
+
+        assertThat(shell.run("service set rules -n mistyped --slow-start 60s").toString())
+                .contains("a service without instances was created", "not found in namespace mistyped", "in other");
+        assertThat(shell.run("service set rules -n other --slow-start 30s").toString())
+                .doesNotContain("created");
     }
 
     private String works(String line) {

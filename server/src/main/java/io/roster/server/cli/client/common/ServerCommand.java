@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,10 +103,14 @@ public abstract class ServerCommand {
     private RuntimeException explained(RuntimeException notFound, Connection server) {
         // The member's state matters for the command's own reads, not for those of a hint.
         server.warnOfStaleReads(warning -> {});
-        return new NotFound(server, invocation)
-                .explanation()
+        return explainNotFound(server)
                 .<RuntimeException>map(CommandException::new)
                 .orElse(notFound);
+    }
+
+    /** Says that what the arguments name is missing, and where it does exist. Empty if it is not missing. */
+    protected final Optional<String> explainNotFound(Connection server) {
+        return new NotFound(server, invocation).explanation();
     }
 
     private String text(StatusRuntimeException refusal) {

@@ -27,7 +27,8 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the differences, and publish nothing. Exits with 3 if the target would change.")
+            description =
+                    "Show the differences, and publish nothing. Exits with 3 if the target would change. With -o, prints the present version of the target.")
     private boolean isDryRun;
 
     @Option(names = "--overwrite", description = "Replace a target that differs, and end its running rollout.")
@@ -79,7 +80,7 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
             copy.printDifferences(out);
         }
         if (isDryRun) {
-            reportDryRun(copy, checked, out);
+            reportDryRun(copy, out);
         } else {
             publish(server, copy, out);
         }
@@ -100,9 +101,9 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
         return target;
     }
 
-    private void reportDryRun(ConfigCopy copy, PublishConfigResponse checked, PrintWriter out) {
+    private void reportDryRun(ConfigCopy copy, PrintWriter out) {
         invocation.warnOfIgnored("with --dry-run", "--message", "--overwrite", "--if-revision", "--wait", "--timeout");
-        print(checked, "Would copy " + copy.sourceName() + " to " + copy.targetName() + '.', out);
+        print(copy.replaced(), "Would copy " + copy.sourceName() + " to " + copy.targetName() + '.', out);
         throw CommandException.found(
                 "nothing was copied, because this is a dry run" + (copy.replaces() ? ". " + howToReplace(copy) : ""));
     }

@@ -64,6 +64,13 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
                     + " to the stable version, run: roster rollout abort " + name);
         }
         Configuration previous = versions.previous().orElseThrow(() -> noPrevious(versions));
+        if (versions.isInherited()) {
+            invocation.warn(
+                    "the last change deleted it, so this restores it. It then no longer inherits changes from namespace "
+                            + versions.ancestor());
+        } else if (versions.stable().getRevision() == 0) {
+            invocation.warn("the last change deleted it, so this restores it");
+        }
         versions.grayNames()
                 .forEach(gray -> invocation.warn("the gray version " + gray + " stays, and its clients keep it"));
         return RollbackConfigRequest.newBuilder()
