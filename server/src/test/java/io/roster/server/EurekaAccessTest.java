@@ -126,6 +126,20 @@ class EurekaAccessTest extends Sites {
                 .doesNotContain("hidden"));
     }
 
+    @Test
+    void anOperatorsUpdateOutlastsTheApplicationsHeartbeats() {
+        EurekaRequests shop = anonymous.as("shop", "secret");
+        shop.register(instance("shop", "b", 2));
+        assertThat(as(operator).status("PUT /apps/SHOP/b/metadata?color=red")).isEqualTo(200);
+
+        assertThat(shop.status("PUT /apps/SHOP/b?lastDirtyTimestamp=1000")).isEqualTo(200);
+    }
+
+    @Test
+    void anUnknownPathAcceptsATokenAsThePassword() {
+        assertThat(as(operator).status("PUT /apps/ORDERS/a%2Fb")).isEqualTo(404);
+    }
+
     private EurekaRequests as(ApiToken token) {
         return anonymous.as("any", token.secret());
     }

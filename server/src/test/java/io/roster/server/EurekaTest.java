@@ -303,6 +303,8 @@ class EurekaTest extends Sites {
 
         assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP", "SHOP a UP");
         assertThat(site.ports("Shop")).containsExactly(1);
+        eureka.register(instance("orders", "a", 1).put("vipAddress", "store"));
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP", "STORE a UP");
         assertThat(eureka.status("PUT /apps/ORDERS/a")).isEqualTo(200);
         assertThat(eureka.status("DELETE /apps/ORDERS/a")).isEqualTo(200);
         assertThat(eureka.list("/apps")).isEmpty();

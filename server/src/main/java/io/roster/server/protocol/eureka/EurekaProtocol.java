@@ -81,6 +81,8 @@ public final class EurekaProtocol implements Feature {
 
     @Override
     public void addRoutes(Router router) {
+        // A client whose ID has a slash gets 404 for its heartbeats and registers again instead, as in Eureka.
+        router.unknownBelow('/' + NAME, api);
         read(router, "/apps", lookups::all);
         read(router, "/apps/delta", lookups::delta);
         read(router, "/apps/{app}", exchange -> lookups.application(exchange, app(exchange)));

@@ -9,6 +9,7 @@ import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
@@ -17,13 +18,14 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,34 +72,35 @@ final class EurekaRegistrations {
      */
     CompletableFuture<List<Registration>> find(
             Exchange exchange, String app, String id, Predicate<Registration> isMeant) {
-        Predicate<ServiceName> readable = commands.access().readable(exchange.caller());
-        Predicate<Registration> matches =
-                each -> isNamed(each, app, id) && readable.test(each.service()) && isMeant.test(each);
-        List<Registration> known = at(catalogs.lastKnown(app, id), exchange.from(), matches);
+        Function<List<EurekaInstance>, List<Registration>> present = listed -> listed.stream()
+                .flatMap(each -> at(exchange, each.service(), each.values().key(), app, id).stream())
+                .filter(isMeant)
+                .distinct()
+                .toList();
+        List<Registration> known = present.apply(catalogs.lastKnown(app, id));
         return known.isEmpty()
-                ? catalogs.current().thenApply(catalog -> at(catalog.withId(id), exchange.from(), matches))
+                ? catalogs.current().thenApply(catalog -> present.apply(catalog.withId(app, id)))
                 : CompletableFuture.completedFuture(known);
     }
 
-    /** The client of an address also has the services that a catalog does not show yet. */
-    private List<Registration> at(List<EurekaInstance> listed, String from, Predicate<Registration> matches) {
-        return listed.stream()
-                .map(each -> registry.instanceNames()
-                        .leased(each.service(), each.values().key(), from)
-                        .clientId())
-                .distinct()
-                .map(clients::find)
-                .filter(Objects::nonNull)
-                .flatMap(client -> client.registrations().stream())
+    /**
+     * The registration of an instance at a listed address in one of its services, and those in its further services that
+     * the user may write. The client of the address has them all, also before a catalog shows them.
+     */
+    List<Registration> at(Exchange exchange, ServiceName service, InstanceKey listed, String app, String id) {
+        Client client = clients.find(registry.instanceNames()
+                .leased(service, listed, exchange.from())
+                .clientId());
+        if (client == null || !commands.access().readable(exchange.caller()).test(service)) {
+            return List.of();
+        }
+        Predicate<ServiceName> writable = commands.access().permitted(exchange.caller(), Role.WRITE);
+        List<Registration> found = client.registrations().stream()
                 .map(Registration.class::cast)
-                .filter(matches)
+                .filter(each ->
+                        isNamed(each, app, id) && (each.service().equals(service) || writable.test(each.service())))
                 .toList();
-    }
-
-    /** Whether the user of a request may keep a registration alive. Another user must register it again. */
-    boolean mayRenew(Exchange exchange, Registration registration) {
-        return AddressClients.mayRenew(
-                clients, claim(registration), exchange.caller().authenticatedName());
+        return found.stream().anyMatch(each -> each.service().equals(service)) ? found : List.of();
     }
 
     /** Registers an instance at its listed address, with a new lease. */

@@ -9,6 +9,7 @@ import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
@@ -65,7 +66,20 @@ final class LeaseCalls {
                                         .filter(each -> EurekaRegistrations.isNamed(each, app, id))
                                         .toList())))
                 .toList();
-        exchange.answerWhen(Futures.all(stored), applied -> exchange.empty(204));
+        exchange.answerWhen(
+                Futures.all(stored).thenCompose(applied -> leaveFormerNames(exchange, services, sent.key(), app, id)),
+                done -> exchange.empty(204));
+    }
+
+    /** Heartbeats would otherwise keep the instance under a VIP address that it no longer has. */
+    private CompletableFuture<Void> leaveFormerNames(
+            Exchange exchange, List<ServiceName> services, InstanceKey sent, String app, String id) {
+        InstanceKey listed = registry.instanceNames().listed(services.get(0), sent, exchange.from());
+        return remove(
+                exchange,
+                registrations.at(exchange, services.get(0), listed, app, id).stream()
+                        .filter(each -> !services.contains(each.service()))
+                        .toList());
     }
 
     /**
@@ -98,8 +112,7 @@ final class LeaseCalls {
         long changedAt =
                 Objects.requireNonNullElse(Longs.tryParse(exchange.parameters().text("lastDirtyTimestamp", "")), 0L);
         Predicate<Registration> isLatest =
-                each -> EurekaMetadata.number(each.instance().metadata(), EurekaMetadata.CHANGED_AT) >= changedAt
-                        && registrations.mayRenew(exchange, each);
+                each -> EurekaMetadata.number(each.instance().metadata(), EurekaMetadata.CHANGED_AT) >= changedAt;
         exchange.answerWhen(
                 registrations
                         .find(exchange, app, id, isLatest)

@@ -33,7 +33,7 @@ public final class Router {
     private final Map<String, List<String>> templates = new LinkedHashMap<>();
 
     private final Map<String, Route> prefixes = new LinkedHashMap<>();
-    private final Map<String, UnknownPath> unknownBelow = new LinkedHashMap<>();
+    private final Map<String, Fallback> unknownBelow = new LinkedHashMap<>();
 
     /** The beginnings of repeated paths, each with the base that it has before the path of the route. */
     private final Map<String, String> repeated = new LinkedHashMap<>();
@@ -86,15 +86,18 @@ public final class Router {
         this(PlainApi.INSTANCE, Router::notFound);
     }
 
+    private record Fallback(HttpApi api, UnknownPath unknown) {}
+
     private static void notFound(Exchange exchange, Set<String> allowed) {
-        if (allowed.isEmpty()) {
-            PlainApi.writeError(exchange, 404, "there is nothing at this path");
-        } else {
-            PlainApi.writeError(
-                    exchange,
-                    405,
-                    exchange.method() + " is not allowed (expected: " + String.join(", ", allowed) + ")");
-        }
+        HttpError error = unknownPath(exchange, allowed);
+        PlainApi.writeError(exchange, error.status(), error.text());
+    }
+
+    private static HttpError unknownPath(Exchange exchange, Set<String> allowed) {
+        return allowed.isEmpty()
+                ? HttpError.of(404, "there is nothing at this path")
+                : HttpError.of(
+                        405, exchange.method() + " is not allowed (expected: " + String.join(", ", allowed) + ")");
     }
 
     /** Adds a route. A segment in braces, such as {@code {id}}, matches any segment and becomes a parameter of that name. */
@@ -132,7 +135,13 @@ public final class Router {
 
     /** Sets how requests below a path are answered that have no route. */
     public void unknownBelow(String base, UnknownPath unknown) {
-        unknownBelow.put(base + '/', unknown);
+        unknownBelow.put(base + '/', new Fallback(defaultApi, unknown));
+    }
+
+    /** Lets an API read the credentials and write the error of requests below a path that have no route. */
+    public void unknownBelow(String base, HttpApi api) {
+        unknownBelow.put(
+                base + '/', new Fallback(api, (exchange, allowed) -> exchange.fail(unknownPath(exchange, allowed))));
     }
 
     /** Serves the paths with these beginnings below a base, too, with the same permissions. */
@@ -209,13 +218,17 @@ public final class Router {
 
     /** Unknown paths need the same permission as most known ones, so that they reveal nothing. */
     private Route unknown(String path, Set<String> allowed) {
-        UnknownPath unknown = unknownBelow.entrySet().stream()
+        Fallback fallback = unknownBelow.entrySet().stream()
                 .filter(entry -> path.startsWith(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .orElse(defaultUnknown);
+                .orElseGet(() -> new Fallback(defaultApi, defaultUnknown));
         return new Route(
-                defaultApi, Permission.READ_ANY, exchange -> unknown.answer(exchange, allowed), false, Map.of());
+                fallback.api(),
+                Permission.READ_ANY,
+                exchange -> fallback.unknown().answer(exchange, allowed),
+                false,
+                Map.of());
     }
 
     /** The permission of each route by its method and path, sorted; a prefix ends with a star. */
