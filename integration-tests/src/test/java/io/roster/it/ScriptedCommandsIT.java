@@ -59,7 +59,7 @@ class ScriptedCommandsIT {
                 roster service set orders --slow-start '1 min 30 s' --same-zone OFF \\
                   --addresses 127.17.0.0/16=Connection --token-file token
                 roster drain orders 127.0.0.1:1 --timeout 10s; echo exit $?
-                """)).contains("90s", "127.17.0.0/16=connection", "not registered", "exit 1");
+                """)).contains("90s", "127.17.0.0/16=connection", "was not found", "exit 1");
     }
 
     /** The program {@code script} gives a command a terminal. */

@@ -479,7 +479,8 @@ class ConfigServiceTest {
                         .getConfigs(0)
                         .getProblem())
                 .contains("line");
-        assertThatThrownBy(() -> configs().import_(request)).hasMessageContaining("orders.yaml is not valid YAML: line");
+        assertThatThrownBy(() -> configs().import_(request))
+                .hasMessageContaining("orders.yaml is not valid YAML: line");
         assertThat(get().getContent()).isEqualTo("a: 1");
         ImportConfigsResponse forced =
                 configs().import_(request.toBuilder().setForce(true).build());

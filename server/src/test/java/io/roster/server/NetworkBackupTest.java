@@ -186,7 +186,8 @@ class NetworkBackupTest extends Sites {
         Files.delete(file());
 
         assertFails(download(last.port()), "--allow-stale");
-        eventually(() -> assertThat(last.roster("status")).contains("has stopped applying the Raft log: this server has not heard from a Raft leader"));
+        eventually(() -> assertThat(last.roster("status"))
+                .contains("has stopped applying the Raft log: this server has not heard from a Raft leader"));
         Result stale = download(last.port(), "--allow-stale", "--json");
         assertThat(stale.err()).contains("may lack acknowledged writes");
         assertThat(stale.out()).contains("\"stale\":true");
