@@ -97,9 +97,9 @@ const columnsFor = (rows) => [
 /**
  * During a rolling upgrade, a load balancer may send the call to a member of 0.4, which rejects an unknown field.
  * @param {string} method
- * @param {object} request
+ * @param {object} [request]
  */
-const callAnyMember = (method, request) => call(method, request).catch((failure) => {
+const callAnyMember = (method, request = {}) => call(method, request).catch((failure) => {
   if (failure.code !== 'invalid_argument') throw failure;
   return call(method, { ...request, withStates: undefined });
 });

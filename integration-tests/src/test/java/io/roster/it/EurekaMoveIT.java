@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,7 @@ class EurekaMoveIT {
                 "--eureka-namespace=public",
                 "--health-check-period=500",
                 "--node-loss-grace=" + LEASE.toMillis())) {
+            createRaftLog(cluster);
             ExternalProgram oldStock =
                     startShop(cluster.ports().stream().map(EurekaProgram::url).collect(Collectors.joining(",")));
             try (SteadyCalls calls = new SteadyCalls(gateway, "/orders/call/stock", "/stock/call/orders")) {
@@ -75,6 +77,15 @@ class EurekaMoveIT {
                 assertThat(calls.failures()).isEmpty();
                 assertThat(calls.latest(2)).containsExactlyInAnyOrder(orders + ">" + newStock, newStock + ">" + orders);
             }
+        }
+    }
+
+    /** The first durable write creates the log, which can take longer than a write waits. The drain must find it. */
+    private static void createRaftLog(ClusterProcesses cluster) {
+        try (RosterClient sdk = cluster.server(0).client().build()) {
+            await().atMost(Timeouts.PROCESS)
+                    .ignoreExceptionsInstanceOf(RosterException.class)
+                    .untilAsserted(() -> sdk.configs().publish("first", "write"));
         }
     }
 
