@@ -38,7 +38,7 @@ class ProxiedCommandsIT {
                 // Some lines are wrong on purpose. Only the server sends these codes.
                 boolean isRejected = result.errors()
                         .matches(
-                                "(?s).*(roster: (not found|failed precondition|invalid argument):|was not found in namespace).*");
+                                "(?s).*(roster: (not found|invalid argument):|was not found in namespace|is standalone).*");
                 if (result.exitCode() == 0 || result.output().startsWith("{") || isRejected) {
                     withoutResponse.remove(name);
                 }
