@@ -29,7 +29,7 @@ class UnansweredCallsIT {
                 .timeout(Duration.ofMillis(200))
                 .build()) {
             assertThatThrownBy(() -> early.registerInstance("orders", "127.0.0.1", 80))
-                    .hasMessageContaining("as soon as a server answers");
+                    .hasMessageContaining("as soon as a server responds");
 
             try (TestServer server = TestServer.startOn(port);
                     RosterClient reader = server.client().build()) {
