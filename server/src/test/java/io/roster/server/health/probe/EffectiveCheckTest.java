@@ -140,7 +140,7 @@ class EffectiveCheckTest {
         assertThat(local.checks("db"))
                 .filteredOn(check -> !check.instance().ip().equals("127.0.0.2"))
                 .hasSize(2)
-                .allSatisfy(check -> assertThat(check.skipped()).startsWith("not checked, because checked-networks"));
+                .allSatisfy(check -> assertThat(check.skipped()).startsWith("not checked, because --checked-networks"));
     }
 
     @Test
