@@ -127,7 +127,7 @@ class DurableApiTest {
                 server.put("/v3/admin/ns/cluster?serviceName=db&clusterName=a&checkPort=1" + expected),
                 server.delete("/v3/admin/ns/service?serviceName=db" + expected))) {
             assertThat(second.status()).isEqualTo(409);
-            assertThat(second.body()).contains("(expected: " + read + ")");
+            assertThat(second.body()).contains("instead of " + read);
         }
         assertThat(server.get("/v3/admin/ns/service?serviceName=db")
                         .data()
