@@ -336,7 +336,7 @@ class DurableDataTest {
         StatusRuntimeException second = catchThrowableOfType(
                 StatusRuntimeException.class, () -> operator().setService(edit));
         assertThat(second.getStatus().getCode()).isEqualTo(Status.Code.ABORTED);
-        assertThat(second).hasMessageContaining("(expected: " + read.getSettingsRevision() + ")");
+        assertThat(second).hasMessageContaining("instead of " + read.getSettingsRevision());
 
         operator()
                 .deleteService(

@@ -44,27 +44,18 @@ class OptionsTest {
     private static final long HOUR_MS = 3_600_000;
 
     /** For the options that would reject the value 7, or may have it by default. */
-    private static final Map<String, String> VALUES = Map.of(
-            "--ca",
-            "empty.pem",
-            "--token-file",
-            "unknown.token",
-            "--at",
-            "2026-03-01T14:03:12",
-            "--for",
-            "7d",
-            "--enabled",
-            "false",
-            "--metadata",
-            "a=b",
-            "--if-revision",
-            "700",
-            "--exec",
-            "true",
-            "--existing",
-            "skip",
-            "--grant",
-            "write:test");
+    private static final Map<String, String> VALUES = Map.ofEntries(
+            Map.entry("--ca", "empty.pem"),
+            Map.entry("--token-file", "unknown.token"),
+            Map.entry("--at", "2026-03-01T14:03:12"),
+            Map.entry("--for", "7d"),
+            Map.entry("--enabled", "false"),
+            Map.entry("--metadata", "a=b"),
+            Map.entry("--if-revision", "700"),
+            Map.entry("--exec", "true"),
+            Map.entry("--existing", "skip"),
+            Map.entry("--grant", "write:test"),
+            Map.entry("--to-group", "8"));
 
     private final Map<String, String> variables = new HashMap<>();
     private Path folder;
