@@ -102,7 +102,7 @@ final class WatchReports {
 
     private void onFailure(AcknowledgeConfigRequest sent, Status status) {
         log.debug(
-                "cannot tell the server whether {} was applied: {}",
+                "cannot report to the server whether {} was applied: {}",
                 sent.getKey().getDataId(),
                 status);
         Status.Code code = status.getCode();
