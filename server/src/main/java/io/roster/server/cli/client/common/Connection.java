@@ -57,10 +57,11 @@ public final class Connection implements AutoCloseable {
         HttpChannel channel = address.overHttp();
         this.address = address;
         this.probe = channel.probe();
-        this.http = probe != null && probe.isOk() ? channel : null;
+        boolean speaksHttp = probe != null && (probe.isOk() || probe.getCode() == Status.Code.DEADLINE_EXCEEDED);
+        this.http = speaksHttp ? channel : null;
     }
 
-    /** Connects to the first server that accepts connections. One that responds with an HTTP error is the last choice. */
+    /** Connects to the first server that accepts connections. One that is slow or returns an HTTP error is the last choice. */
     static Connection open(List<ServerAddress> servers) {
         IOException failure = null;
         Connection lastChoice = null;

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URL;
 import java.security.cert.CertificateException;
 import java.util.Locale;
@@ -51,7 +52,8 @@ final class HttpChannel extends Channel {
     /**
      * Checks whether the address is a main port that responds to this caller.
      *
-     * @return OK if it is, else what came instead; null if it speaks another protocol, as a gRPC port does
+     * @return OK if it is, DEADLINE_EXCEEDED if it is slow, else what came instead; null if it speaks another protocol,
+     *     as a gRPC port does
      * @throws IOException if it accepts no connection
      */
     @Nullable
@@ -77,6 +79,9 @@ final class HttpChannel extends Channel {
             return String.valueOf(http.getContentType()).startsWith("text/html")
                     ? failedProbe(http, "a web page of another application")
                     : Status.OK;
+        } catch (SocketTimeoutException slow) {
+            // A port with another protocol rejects the request at once.
+            return Status.DEADLINE_EXCEEDED.withDescription("it accepts connections, but does not respond");
         } catch (IOException other) {
             return null;
         }
