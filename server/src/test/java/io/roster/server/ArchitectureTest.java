@@ -28,10 +28,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** The rules for dependencies between the server's packages, checked on the compiled classes. */
 @Tag("server")
 @Tag("gate")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
 
     private static final String ROOT = "io.roster.server";
@@ -131,7 +133,8 @@ class ArchitectureTest {
             "migration.writelog.WriteLog",
             "snapshot.SnapshotFile");
 
-    private static final JavaClasses SERVER = new ClassFileImporter()
+    /** Not static: it takes about 150 MB, which the other tests in this JVM need afterwards. */
+    private final JavaClasses server = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(ROOT);
 
@@ -141,7 +144,7 @@ class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(
                         LAYERS.stream().flatMap(List::stream).map(ROOT::concat).toArray(String[]::new))
-                .check(SERVER);
+                .check(server);
     }
 
     @Test
@@ -158,14 +161,14 @@ class ArchitectureTest {
                         .should()
                         .dependOnClassesThat()
                         .resideInAnyPackage(higher)
-                        .check(SERVER);
+                        .check(server);
             }
         }
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("(" + ROOT + "..)").should().beFreeOfCycles().check(SERVER);
+        slices().matching("(" + ROOT + "..)").should().beFreeOfCycles().check(server);
     }
 
     /** So the package reads from top to bottom, in the order of the start. A nested class is a part of its owner. */
@@ -184,7 +187,7 @@ class ArchitectureTest {
                 return "the classes of " + ROOT;
             }
         };
-        slices().assignedFrom(byClass).should().beFreeOfCycles().check(SERVER);
+        slices().assignedFrom(byClass).should().beFreeOfCycles().check(server);
     }
 
     @Test
@@ -192,7 +195,7 @@ class ArchitectureTest {
         slices().matching(ROOT + ".protocol.(*)..")
                 .should()
                 .notDependOnEachOther()
-                .check(SERVER);
+                .check(server);
     }
 
     /** So each is left out by removing its line there. The migration shares the spelling of Nacos's names. */
@@ -207,7 +210,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(optional)
-                .check(SERVER);
+                .check(server);
         // The journal must listen before the log is opened, which is before the features exist.
         noClasses()
                 .that()
@@ -215,14 +218,14 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(optional)
                         .and(resideOutsideOfPackage(ROOT + ".migration.journal")))
-                .check(SERVER);
+                .check(server);
         noClasses()
                 .that()
                 .resideInAPackage(ROOT + ".migration..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(ROOT + ".protocol.nacos.grpc..", ROOT + ".protocol.nacos.http..")
-                .check(SERVER);
+                .check(server);
     }
 
     @Test
@@ -233,7 +236,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
-                .check(SERVER);
+                .check(server);
     }
 
     /** A new parser must be listed, and so somebody must think about what bounds its cost. */
@@ -254,7 +257,7 @@ class ArchitectureTest {
                         "io.roster.proto.v1..",
                         "io.roster.proto.nacos..",
                         "io.roster.proto.xds..")
-                .check(SERVER);
+                .check(server);
     }
 
     /** The registry has no dependency on Netty, gRPC, protobuf or JSON, so it can be tested without a network. */
@@ -267,7 +270,7 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage("java..", "org.slf4j..", "org.jspecify..", ROOT + "..")
-                    .check(SERVER);
+                    .check(server);
         }
     }
 
@@ -284,7 +287,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(ROOT + ".cli..", ROOT + ".durable.ratis")
                 .should()
                 .callMethodWhere(describe("a method that lacks an executor", ArchitectureTest::usesCommonPool))
-                .check(SERVER);
+                .check(server);
     }
 
     @Test
@@ -313,7 +316,7 @@ class ArchitectureTest {
 
     @Test
     void noTwoClassesShareAName() {
-        assertThat(SERVER.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
+        assertThat(server.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
                 .filteredOn(name -> !name.equals("package-info"))
                 .doesNotHaveDuplicates();
     }
@@ -326,11 +329,11 @@ class ArchitectureTest {
                 .haveNameNotStartingWith("$")
                 .should()
                 .beFinal()
-                .check(SERVER);
+                .check(server);
     }
 
     /** The classes outside some packages that call a method whose full name begins with a pattern. */
-    private static Set<String> callers(Pattern methods, String... exceptPackages) {
+    private Set<String> callers(Pattern methods, String... exceptPackages) {
         Set<String> callers = new TreeSet<>();
         for (JavaClass each : outside(exceptPackages)) {
             if (each.getCodeUnitAccessesFromSelf().stream()
@@ -342,8 +345,8 @@ class ArchitectureTest {
         return callers;
     }
 
-    private static JavaClasses outside(String... packages) {
-        return SERVER.that(
+    private JavaClasses outside(String... packages) {
+        return server.that(
                 resideOutsideOfPackages(Stream.of(packages).map(ROOT::concat).toArray(String[]::new)));
     }
 
