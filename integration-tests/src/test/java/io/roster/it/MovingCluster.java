@@ -4,6 +4,11 @@ package io.roster.it;
 
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.roster.proto.v1.ListMembersRequest;
+import io.roster.proto.v1.OperatorGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -81,6 +86,23 @@ final class MovingCluster implements AutoCloseable {
 
     RosterProcess server(int i) {
         return servers.get(i);
+    }
+
+    /** Creates the Raft log, and waits until all servers vote: only then can one stop without a loss of the quorum. */
+    void openLog() {
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+                        "127.0.0.1", server(0).openLog().grpcPort(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            await().atMost(Timeouts.PROCESS)
+                    .until(() -> OperatorGrpc.newBlockingStub(channel)
+                                    .listMembers(ListMembersRequest.getDefaultInstance())
+                                    .getDurableLog()
+                                    .getVotersCount()
+                            == SIZE);
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /** Starts a server that has ended at another address. For the others, its name still has the old one. */

@@ -71,7 +71,7 @@ class MovingServersIT {
         try (MovingCluster cluster = new MovingCluster(folder, Map.of());
                 RosterClient provider = client(cluster);
                 RosterClient consumer = client(cluster)) {
-            cluster.server(0).openLog();
+            cluster.openLog();
             for (int port = 1; port <= 20; port++) {
                 provider.registerInstance("orders", "10.0.0.1", port);
             }

@@ -389,6 +389,10 @@ public final class RatisLog implements CommandLog {
         return new LeaderTransfers(peers, group).request(next);
     }
 
+    LogGroup group() {
+        return group;
+    }
+
     @Override
     public CompletableFuture<Voters> voters() {
         return reconfiguration.voters();

@@ -178,6 +178,14 @@ final class ConnectedLogs implements AutoCloseable {
         return members;
     }
 
+    /** The Raft leader. All logs must be open. */
+    Member leader() {
+        return members.stream()
+                .filter(each -> each.log().view().leader().equals(each.self()))
+                .findAny()
+                .orElseThrow();
+    }
+
     /** Appends a command until it is accepted: there may be no leader yet. */
     static void append(Member member, String command) throws InterruptedException {
         while (true) {

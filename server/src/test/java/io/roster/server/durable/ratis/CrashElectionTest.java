@@ -49,7 +49,7 @@ class CrashElectionTest {
     @Test
     void followersThatFindTheLeadersPortClosedElectAnotherOne() throws Exception {
         try (ConnectedLogs logs = start()) {
-            Member leader = leader(logs);
+            Member leader = logs.leader();
             List<Member> followers = followers(logs, leader);
 
             dropsPreVotes = true;
@@ -69,7 +69,7 @@ class CrashElectionTest {
     @Test
     void oneLinkThatRejectsConnectionsCausesNoElection() throws Exception {
         try (ConnectedLogs logs = start()) {
-            Member leader = leader(logs);
+            Member leader = logs.leader();
 
             for (Member follower : followers(logs, leader)) {
                 // Heartbeats come between the turns, so the first refusal no longer counts at the second.
@@ -118,13 +118,6 @@ class CrashElectionTest {
         } catch (InvalidProtocolBufferException malformed) {
             throw new AssertionError(malformed);
         }
-    }
-
-    private static Member leader(ConnectedLogs logs) {
-        return logs.members().stream()
-                .filter(each -> each.log().view().leader().equals(each.self()))
-                .findAny()
-                .orElseThrow();
     }
 
     private static List<Member> followers(ConnectedLogs logs, Member leader) {

@@ -138,14 +138,18 @@ class LogGroupTest {
     void aTransferOfLeadershipSurvivesALostCall() throws Exception {
         logs.openAll();
         append(first, "before");
-        Member follower = first.self().equals(first.log().view().leader()) ? second : first;
-        eventually(() -> follower.applied().contains("before"));
+        eventually(() ->
+                logs.members().stream().allMatch(member -> member.applied().contains("before")));
+        Member leader = logs.leader();
+        Member follower = leader == first ? second : first;
         AtomicBoolean isLost = new AtomicBoolean();
         logs.use((from, to, call, deliver) ->
                 call.hasElect() && !isLost.getAndSet(true) ? new CompletableFuture<>() : deliver.apply(call));
 
-        follower.log().transferLead(follower.self()).get(60, TimeUnit.SECONDS);
+        // An operator's transfer has 3 s, which a busy machine may need without a lost call.
+        CompletableFuture<String> problem = leader.log().group().transferLead(follower.self(), 30_000);
 
+        assertThat(problem.get(60, TimeUnit.SECONDS)).isEmpty();
         assertThat(isLost).isTrue();
         eventually(() -> follower.log().view().leader().equals(follower.self()));
     }

@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.cluster.v1.LogAnswer;
+import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.durable.ratis.ConnectedLogs.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +95,7 @@ class LogIdentityTest {
         openWithoutThird();
         assertRefused(third, first);
         append(second, "more");
+        eventually(() -> first.applied().size() > 1);
         assertThat(first.applied()).containsExactly("production", "more");
         third.openAlone();
         assertThat(third.applied()).containsExactly("test");
@@ -118,14 +122,21 @@ class LogIdentityTest {
         logs.openAll();
         append(first, "production");
         third.closeLog();
-        long term = first.log().view().term();
         Files.move(third.directory(), folder.resolve("lost"));
         Files.move(folder.resolve("others/server-3"), third.directory());
+        // A vote or an entry that is exchanged with it could change the term or the data.
+        Queue<LogCall> exchanged = new ConcurrentLinkedQueue<>();
+        logs.use((from, to, call, deliver) -> deliver.apply(call).thenApply(answer -> {
+            if ((from == third || to == third) && answer.hasRaft()) {
+                exchanged.add(call);
+            }
+            return answer;
+        }));
         assertRefused(third, first);
         append(second, "more");
         eventually(() -> first.applied().size() > 1);
         assertThat(first.applied()).containsExactly("production", "more");
-        assertThat(first.log().view().term()).isEqualTo(term);
+        assertThat(exchanged).isEmpty();
     }
 
     @Test
