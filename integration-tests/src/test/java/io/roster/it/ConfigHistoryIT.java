@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
 
 /** Reads configurations while others publish and servers are killed. {@link ConfigHistory} checks each read. */
 @Tag("cluster")
-@Tag("gate")
 class ConfigHistoryIT {
 
     private static final long SEED = Seed.VALUE;

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Test;
 
 /** A server that is killed at random moments while clients change persistent instances. */
 @Tag("cluster")
-@Tag("gate")
 class DurableIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.durable.rounds", 6);

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Damages each kind of file of one member in turn, while the others keep the quorum. */
 @Tag("cluster")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedMemberTest extends Sites {
 

@@ -54,7 +54,6 @@ import org.slf4j.LoggerFactory;
  * with copies of its directories. The operator has chosen that Roster wins conflicts, which is the worst case.
  */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveDataLossTest extends Sites {
     private static final List<Api> APIS = List.of(Api.NACOS_2, Api.ROSTER);

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mirror while its servers end, and while the way between them is cut. */
 @Tag("migration")
-@Tag("gate")
 class MoveFaultsTest extends Sites {
     private static void awaitProblem(Site site) {
         eventually(() -> assertThat(site.status().getProblem()).isNotEmpty());

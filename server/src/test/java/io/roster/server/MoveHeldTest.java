@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A migration whose source is empty, restored or lagging, and deletions that may not be meant for the source. */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveHeldTest extends Sites {
     private static final List<MirroredData> KINDS =

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 
 /** What the lists of a source do not show. */
 @Tag("migration")
-@Tag("gate")
 class MoveUnknownTest extends Sites {
 
     @Test

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 
 /** Backups of running servers, taken with {@code roster download-backup}. */
 @Tag("cluster")
-@Tag("gate")
 class NetworkBackupTest extends Sites {
 
     private Path file() {

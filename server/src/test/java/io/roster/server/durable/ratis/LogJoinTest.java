@@ -30,7 +30,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A member that is new, has lost its files or is far behind gets a copy of the log. */
 @Tag("cluster")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class LogJoinTest {
 
