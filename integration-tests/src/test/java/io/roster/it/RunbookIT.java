@@ -133,7 +133,7 @@ class RunbookIT {
         cluster.loseDisk(0);
         // A leader needs some seconds to notice that it has no quorum, and hands out copies until then.
         await().atMost(Timeouts.EVENT)
-                .untilAsserted(() -> assertThat(get(cluster, 1, READY)).contains("no leader"));
+                .untilAsserted(() -> assertThat(get(cluster, 1, READY)).contains("has not heard from a Raft leader"));
         CompletableFuture<Void> started = cluster.startAsync(0);
         try {
             // Longer than one attempt to get a copy.
