@@ -9,8 +9,10 @@ from nacos.listener import SubscribeListener
 
 from commands import GROUP, open_port, report, say, text
 
+# The constructor already logs in, and set_options would come too late for that.
+nacos.client.DEFAULTS["TIMEOUT"] = 30
 client = nacos.NacosClient(sys.argv[1], username=sys.argv[2], password=sys.argv[3])
-client.set_options(default_timeout=30, no_snapshot=True)
+client.set_options(no_snapshot=True)
 
 
 def register(service: str, port: str, weight: str) -> bool:
