@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class NacosScenario {
 
-    private static final long PATIENCE_MS = 60_000;
+    /** A restored instance can stay until the startup grace period ends, which each client that returns late extends. */
+    private static final long PATIENCE_MS = 150_000;
 
     private final String address;
     private final NamingService naming;
