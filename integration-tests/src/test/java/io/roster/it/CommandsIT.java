@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of {@code roster} against a real server. */
 @Tag("commands")
-@Tag("gate")
 class CommandsIT {
 
     private static final Path ROSTER = ServerProgram.JAR.resolveSibling("roster");

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a migration has written to its source is listed, and can be undone. */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveUndoTest extends Sites {
     private record Value(MirroredData kind, int before, int after) {

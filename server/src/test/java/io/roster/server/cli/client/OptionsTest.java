@@ -37,7 +37,6 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** No command that asks a server ignores an option in silence. A new command needs a line in {@code forms.txt}. */
 @Tag("commands")
-@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OptionsTest {
 
