@@ -91,7 +91,13 @@ public final class EurekaProtocol implements Feature {
         read(router, "/vips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
         read(router, "/svips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
         write(router, "POST", "/apps/{app}", exchange -> leases.register(exchange, app(exchange)));
-        write(router, "PUT", "/apps/{app}/{id}", exchange -> leases.renew(exchange, app(exchange), id(exchange)));
+        // Most requests are heartbeats, and a change of threads would cost more than their work.
+        router.addShort(
+                "PUT",
+                '/' + NAME + "/apps/{app}/{id}",
+                api,
+                Permission.WRITE,
+                writing(exchange -> leases.renew(exchange, app(exchange), id(exchange))));
         write(router, "DELETE", "/apps/{app}/{id}", exchange -> leases.cancel(exchange, app(exchange), id(exchange)));
         write(
                 router,
@@ -129,13 +135,17 @@ public final class EurekaProtocol implements Feature {
         });
     }
 
-    /** The call authorizes its services when it knows them. */
     private void write(Router router, String method, String path, RequestCall call) {
-        router.add(method, '/' + NAME + path, api, Permission.WRITE, exchange -> {
+        router.add(method, '/' + NAME + path, api, Permission.WRITE, writing(call));
+    }
+
+    /** The call authorizes its services when it knows them. */
+    private RequestCall writing(RequestCall call) {
+        return exchange -> {
             usages.countRequest(exchange.caller().authenticatedName());
             access.authorizeAny(exchange.caller(), Role.WRITE, exchange.action());
             call.answer(exchange);
-        });
+        };
     }
 
     private static String app(Exchange exchange) {

@@ -102,17 +102,19 @@ public final class Router {
 
     /** Adds a route. A segment in braces, such as {@code {id}}, matches any segment and becomes a parameter of that name. */
     public void add(String method, String path, HttpApi api, Permission permission, RequestCall call) {
-        if (path.contains("{")) {
-            templates.putIfAbsent(path, SEGMENTS.splitToList(path));
-        }
-        exact.computeIfAbsent(path, key -> new HashMap<>())
-                .put(method, new Route(api, permission, call, false, Map.of()));
+        add(method, path, new Route(api, permission, call, false, Map.of()));
     }
 
     /** Adds a route whose call and answer need only microseconds. An event loop runs them, without a change of threads. */
     public void addShort(String method, String path, HttpApi api, Permission permission, RequestCall call) {
-        exact.computeIfAbsent(path, key -> new HashMap<>())
-                .put(method, new Route(api, permission, call, true, Map.of()));
+        add(method, path, new Route(api, permission, call, true, Map.of()));
+    }
+
+    private void add(String method, String path, Route route) {
+        if (path.contains("{")) {
+            templates.putIfAbsent(path, SEGMENTS.splitToList(path));
+        }
+        exact.computeIfAbsent(path, key -> new HashMap<>()).put(method, route);
     }
 
     /**
@@ -213,7 +215,7 @@ public final class Router {
     }
 
     private static Route withParameters(Route route, Map<String, String> parameters) {
-        return new Route(route.api(), route.permission(), route.call(), false, parameters);
+        return new Route(route.api(), route.permission(), route.call(), route.isShort(), parameters);
     }
 
     /** Unknown paths need the same permission as most known ones, so that they reveal nothing. */
