@@ -95,7 +95,7 @@ SPDX-License-Identifier: Apache-2.0
     <!-- Tests are short programs: the second compiler of the JVM would cost more than it saves.
          The serial collector would stop the servers in this JVM for longer than Raft's election timeout. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseG1GC</test.jvm>
-    <!-- One assertion of Ratis fails if a leader steps down while it applies a command, which is harmless otherwise. -->
+    <!-- An assertion in Ratis fails if a leader steps down while it applies a command. Servers run without assertions. -->
     <test.assertions>-ea -da:org.apache.ratis.server.impl.RetryCacheImpl</test.assertions>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>

@@ -389,6 +389,7 @@ public final class RatisLog implements CommandLog {
         return new LeaderTransfers(peers, group).request(next);
     }
 
+    /** Tests use it to transfer leadership with a longer timeout. */
     LogGroup group() {
         return group;
     }
