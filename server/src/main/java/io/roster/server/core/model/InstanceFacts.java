@@ -64,8 +64,4 @@ public record InstanceFacts(
         return new InstanceFacts(
                 instance, otherKeys, isTimedOut, isFailing, application, override, all, inTrafficSinceMs);
     }
-
-    public InstanceFacts withInTrafficSince(long sinceMs) {
-        return new InstanceFacts(instance, otherKeys, isTimedOut, isFailing, application, override, drains, sinceMs);
-    }
 }
