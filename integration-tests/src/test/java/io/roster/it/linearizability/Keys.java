@@ -4,6 +4,7 @@ package io.roster.it.linearizability;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A series of keys, of which all clients use one at a time. The next one follows when a key has had enough writes. So
@@ -14,13 +15,16 @@ final class Keys {
     /** The history of a configuration must have all its versions, and has at most 100. */
     private static final int MAX_WRITES = 60;
 
-    /** Each one can double the checker's time. */
-    private static final int MAX_UNKNOWN_OUTCOMES = 6;
+    /**
+     * A write is open until its outcome is known, which may be never. Each open write can double the checker's time, and
+     * a slow cluster has many at once.
+     */
+    private static final int MAX_OPEN_WRITES = 10;
 
     private final List<String> all;
     private int present;
     private int writes;
-    private int unknownOutcomes;
+    private int openWrites;
 
     Keys(String prefix, int count) {
         all = IntStream.range(0, count).mapToObj(i -> prefix + '-' + i).toList();
@@ -38,23 +42,25 @@ final class Keys {
         return all.get(present);
     }
 
-    /** Counts a write of the present key, or of the next one. Returns false if the last key has had enough. */
-    synchronized boolean takeWrite() {
-        if (writes >= MAX_WRITES || unknownOutcomes >= MAX_UNKNOWN_OUTCOMES) {
+    /** Returns the key of a new write, or null if the last key has had enough. */
+    synchronized @Nullable String beginWrite() {
+        if (writes >= MAX_WRITES || openWrites >= MAX_OPEN_WRITES) {
             if (present == all.size() - 1) {
-                return false;
+                return null;
             }
             present++;
             writes = 0;
-            unknownOutcomes = 0;
+            openWrites = 0;
         }
         writes++;
-        return true;
+        openWrites++;
+        return present();
     }
 
-    synchronized void onUnknownOutcome(String key) {
+    /** The outcome of a write is known. */
+    synchronized void endWrite(String key) {
         if (key.equals(present())) {
-            unknownOutcomes++;
+            openWrites--;
         }
     }
 }

@@ -210,10 +210,10 @@ final class Workload implements AutoCloseable {
             case DRAIN, UNDRAIN, DRAIN_DRY_RUN -> drains;
         };
         boolean isRead = kind == Kind.GET || kind == Kind.APPLY_DRY_RUN || kind == Kind.DRAIN_DRY_RUN;
-        if (!isRead && !keys.takeWrite()) {
+        String key = isRead ? keys.present() : keys.beginWrite();
+        if (key == null) {
             return;
         }
-        String key = keys.present();
         long callUs = operations.nowUs();
         Attempt attempt = null;
         try {
@@ -227,8 +227,12 @@ final class Workload implements AutoCloseable {
             Effect possible = attempt == null ? null : attempt.possible();
             if (possible != null && UNKNOWN_OUTCOMES.contains(code)) {
                 operations.add(key, label, possible, callUs, null);
-                keys.onUnknownOutcome(key);
+                // The write stays open.
+                return;
             }
+        }
+        if (!isRead) {
+            keys.endWrite(key);
         }
     }
 
