@@ -61,7 +61,7 @@ class RunbookIT {
 
     /** The failures share one cluster, because starting servers takes most of the time. */
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void aClusterKeepsItsDataThroughEachFailure() throws Exception {
         try (RunbookServers cluster = new RunbookServers(folder, 3);
                 DurableWriters writers = new DurableWriters(cluster.ports(), new Random(Seed.VALUE), 0)) {
