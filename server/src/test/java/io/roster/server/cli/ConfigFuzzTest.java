@@ -9,7 +9,9 @@ import io.roster.server.property.Generator;
 import io.roster.server.property.Property;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.Setting;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -36,6 +40,25 @@ class ConfigFuzzTest {
     private static final List<String> VALUES =
             List.of("-1", "0", "1", "99999999999999999999", "NaN", "1e9", "true", "/", "//", "..", "0.5", "");
     private static final List<String> FILE_NAMES = List.of("\0", "a\0b", "/", "/dev/null", "x".repeat(5_000));
+
+    private final InputStream standardInput = System.in;
+
+    /** A generated file name may be {@code -}, and the real standard input of a test never ends. */
+    @BeforeEach
+    void replaceStandardInput() {
+        System.setIn(new ByteArrayInputStream(new byte[0]));
+    }
+
+    @AfterEach
+    void restoreStandardInput() {
+        System.setIn(standardInput);
+    }
+
+    @Test
+    void theFileMayBeStandardInput() {
+        assertThat(isAccepted(List.of("--config", "-"), Map.of())).isTrue();
+        assertThat(isAccepted(List.of(), Map.of("ROSTER_CONFIG", "/dev/stdin"))).isTrue();
+    }
 
     @Test
     void anyFileIsAcceptedOrRefused() throws IOException {
