@@ -142,7 +142,7 @@ public final class RosterProcess extends TestServer {
     }
 
     /** The environment of a server that finds the addresses of hosts in a file. */
-    static Map<String, String> withHosts(Path hosts) {
+    public static Map<String, String> withHosts(Path hosts) {
         return Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
     }
 

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A clock that is hours off. It needs Debian's package {@code faketime}. */
-final class WrongClock {
+public final class WrongClock {
 
     private static final String PROGRAM = "faketime";
 
@@ -22,7 +22,7 @@ final class WrongClock {
     }
 
     /** The environment of a program with such a clock. Time passes at its usual speed, also for timers. */
-    static Map<String, String> by(int hours) throws Exception {
+    public static Map<String, String> by(int hours) throws Exception {
         return with("FAKETIME", offset(hours));
     }
 

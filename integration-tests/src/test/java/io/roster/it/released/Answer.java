@@ -29,7 +29,7 @@ record Answer(String status, JsonNode body) {
 
     /** Fields that differ each time. */
     private static final String CHANGING =
-            "(?i).*(lastRef|checkFails|checksum|digest|epoch|healthy|protected|restored|revision|since|silen|stamp|timedOut).*";
+            "(?i).*(lastRef|checkFails|checksum|digest|epoch|healthy|health$|protected|restored|revision|since|silen|stamp|timedOut).*";
 
     static Answer of(String status, String body) {
         try {
@@ -41,7 +41,7 @@ record Answer(String status, JsonNode body) {
     }
 
     boolean isSuccess() {
-        return status.matches("OK|200");
+        return status.matches("OK|200|204");
     }
 
     /** The status, and the names of all fields or metrics, or the one word of the body. Codes have their value. */

@@ -172,6 +172,13 @@ class RecordReleaseIT {
         }
     }
 
+    @Test
+    void cluster() throws Exception {
+        Path members = Files.createDirectory(temporary.resolve("cluster"));
+        new ClusterRecorder(new ReleasedState(folder), members).record();
+        zip(members, RecordedCluster.ARCHIVE);
+    }
+
     /** Keys need a users file, and the other requests have no token. So the server has a run of its own for this. */
     private void publishASealedValue(Path data) throws Exception {
         Path users = Files.copy(next.resolve(ReleasedState.USERS), folder.resolve(ReleasedState.USERS));

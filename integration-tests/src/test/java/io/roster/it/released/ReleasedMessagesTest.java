@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.roster.proto.cluster.v1.ClusterOuterClass;
+import io.roster.proto.cluster.v1.Connections;
 import io.roster.proto.cluster.v1.Log;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.cluster.v1.WriteRecord;
@@ -65,6 +66,7 @@ class ReleasedMessagesTest {
                     WriteRecord.getDescriptor().getFile(),
                     Snapshot.getDescriptor(),
                     Durable.getDescriptor(),
+                    Connections.getDescriptor(),
                     ClusterOuterClass.getDescriptor(),
                     Log.getDescriptor())
             .stream()

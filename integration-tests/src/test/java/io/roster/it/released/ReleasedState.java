@@ -261,7 +261,7 @@ record ReleasedState(Path folder) {
         unzip("source.zip", target);
     }
 
-    private void unzip(String name, Path target) throws IOException {
+    void unzip(String name, Path target) throws IOException {
         try (InputStream file = Files.newInputStream(folder.resolve(name));
                 ZipInputStream zip = new ZipInputStream(file)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

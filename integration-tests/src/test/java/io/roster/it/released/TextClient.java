@@ -68,7 +68,7 @@ final class TextClient implements AutoCloseable {
         }
     }
 
-    /** Later gRPC calls carry this API token. */
+    /** Later calls carry this API token. */
     void useToken(String secret) {
         token = secret;
     }
@@ -98,8 +98,15 @@ final class TextClient implements AutoCloseable {
 
     private Answer callHttp(String method, String[] pathAndForm) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + pathAndForm[0]));
+        boolean isEureka = pathAndForm[0].startsWith("/eureka/");
+        if (isEureka) {
+            request.header("Accept", "application/json");
+        }
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
         if (pathAndForm.length > 1) {
-            request.header("Content-Type", "application/x-www-form-urlencoded")
+            request.header("Content-Type", isEureka ? "application/json" : "application/x-www-form-urlencoded")
                     .method(method, HttpRequest.BodyPublishers.ofString(pathAndForm[1]));
         } else {
             request.method(method, HttpRequest.BodyPublishers.noBody());

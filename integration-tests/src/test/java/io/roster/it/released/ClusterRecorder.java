@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.client.RosterClient;
+import io.roster.it.RosterProcess;
+import io.roster.it.Timeouts;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Properties;
+
+/** Fills a {@link RecordedCluster} with what {@code ReleasedClusterIT} looks for. Used by one thread. */
+final class ClusterRecorder {
+    private static final String PASSWORD = "only-for-tests";
+
+    private final ReleasedState state;
+    private final Path folder;
+    private final Properties facts = new Properties();
+
+    ClusterRecorder(ReleasedState state, Path folder) {
+        this.state = state;
+        this.folder = folder;
+    }
+
+    /** One member stops gracefully and leaves a snapshot. The others are killed, and have only the commands. */
+    void record() throws Exception {
+        Files.copy(
+                ReleasedState.of(ReleasedState.NEXT).folder().resolve(ReleasedState.USERS),
+                folder.resolve(ReleasedState.USERS));
+        Files.writeString(folder.resolve("token.key"), "A".repeat(43) + '=');
+        try (RecordedCluster cluster = new RecordedCluster(folder)) {
+            cluster.start(state, Map.of());
+            TextClient operator = cluster.clients().get(0);
+            await("the Raft log is open")
+                    .atMost(Timeouts.PROCESS)
+                    .untilAsserted(() ->
+                            operator.require("roster.v1.Config/Publish {key:{dataId:'pool.yaml'},content:'pool: 1'}"));
+            for (String request : ReleasedState.requests("cluster.txt")) {
+                operator.require(request);
+            }
+            revokeALogin(operator);
+            try (RosterClient canary = cluster.servers()
+                    .get(0)
+                    .client()
+                    .token(ReleasedState.TOKEN)
+                    .build()) {
+                startARollout(operator, canary);
+                operator.require("roster.v1.Operator/AddMember {member:'" + RecordedCluster.ADDED_MEMBER + "'}");
+                for (int member = 0; member < cluster.servers().size(); member++) {
+                    RosterProcess.awaitSavedState(cluster.data(member));
+                }
+                downloadBackup(cluster.servers().get(0));
+                cluster.servers().get(2).kill();
+                cluster.servers().get(1).kill();
+                cluster.servers().get(0).stop();
+            }
+        }
+        facts.setProperty("time", Instant.now().toString());
+        try (Writer file = Files.newBufferedWriter(state.folder().resolve(RecordedCluster.FACTS))) {
+            facts.store(file, null);
+        }
+    }
+
+    private void revokeALogin(TextClient operator) throws Exception {
+        facts.setProperty("revoked-login", logIn(operator));
+        operator.require("roster.v1.Operator/RevokeLogins {user:'ann'}");
+        facts.setProperty("valid-login", logIn(operator));
+    }
+
+    private static String logIn(TextClient client) throws Exception {
+        return client.require("roster.v1.Auth/Login {user:'ann',password:'" + PASSWORD + "'}")
+                .required("accessToken")
+                .asText();
+    }
+
+    private void startARollout(TextClient operator, RosterClient canary) throws Exception {
+        operator.require("roster.v1.Config/StartRollout {publish:{key:{dataId:'pool.yaml'},content:'pool: 2'},"
+                + "steps:'50%:1h,100%:1h',deadlineMs:7200000}");
+        canary.configs().subscribe("pool.yaml", config -> {});
+        JsonNode rollout = await().atMost(Timeouts.PROCESS)
+                .until(
+                        () -> operator.require("roster.v1.Config/GetRollout {key:{dataId:'pool.yaml'}}"),
+                        status -> status.path("healthyMs").asLong() > 0);
+        facts.setProperty("chosen", rollout.required("chosen").toString());
+    }
+
+    private void downloadBackup(RosterProcess server) throws InterruptedException {
+        try (RosterProcess command = RosterProcess.run(
+                Map.of("ROSTER_TOKEN", ReleasedState.TOKEN),
+                "download-backup",
+                "--server=127.0.0.1:" + server.port(),
+                state.folder().resolve(RecordedCluster.BACKUP).toString())) {
+            assertThat(command.exitCode()).as("%s", command.output()).isZero();
+        }
+    }
+}
