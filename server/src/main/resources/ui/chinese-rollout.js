@@ -57,7 +57,6 @@ export default {
   PROMETHEUS_SECRET_UNUSABLE: '服务器无法从 prometheus-secret-file 读取密码或令牌',
   NOT_STARTED: '金丝雀发布未启动：{0}',
   QUERY_FAILS_ALREADY: '尚未发布新内容时，{0}；请修正查询，或等到它不再返回结果',
-  CRITERIA_NEED_UPGRADE: '某个成员的版本可能过旧，不支持查询或截止时间（见 roster members）；请升级并启动所有成员',
   VALID_PLACEHOLDER: '在 $instances 前使用 =~，因为它是正则表达式',
   STARTUP_FAILED: '没有客户端能使用新内容成功启动：{0}',
   STOPPED_IN_ORDER: '{0} 个选中的客户端已优雅停机',

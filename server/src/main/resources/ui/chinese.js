@@ -14,8 +14,6 @@ export const chinese = {
   'A deregistration completes when all subscribers have the new list, or after {0}.':
     '所有订阅者都收到新列表后，注销才算完成；最多等待 {0}。',
   'An export file holds only one namespace.': '一个导出文件只能包含一个命名空间。',
-  'A member may be too old for a query or a deadline. Upgrade and start all members.':
-    '某个成员的版本可能过旧，不支持查询或截止时间。请升级并启动所有成员。',
   'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',

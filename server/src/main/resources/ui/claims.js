@@ -12,23 +12,18 @@ import { t } from './text.js';
  * @typedef {InstanceKey & Values & { healthy?: boolean, ephemeral?: boolean }} Instance
  * @typedef {Values & { drains?: string[] }} Override
  * @typedef {{ instance: Instance, override?: Override, clientId?: string, newest?: boolean, held?: boolean,
- *   health?: string, heartbeatTimedOut?: boolean, checkFails?: boolean, sinceHeartbeatMs?: string,
+ *   health?: string, sinceHeartbeatMs?: string,
  *   slowStartPercent?: number, states?: State[], zone?: string }} Claim
  * @typedef {{ kind?: string, sinceMs?: string, cause?: string, codedCause?: object }} State
  * @typedef {ReturnType<typeof rowOf>} Row
  * @typedef {Record<string, string>} Fields
  */
 
-/** Members up to 0.4 send the facts about health, but not the result. @param {Claim} claim */
-function healthOfOlderMember({ instance, heartbeatTimedOut, checkFails }) {
-  if (heartbeatTimedOut) return 'HEALTH_HEARTBEATS_MISSING';
-  if (checkFails) return 'HEALTH_CHECK_FAILS';
-  return instance.healthy === false ? 'HEALTH_REGISTERED_UNHEALTHY' : 'HEALTH_HEALTHY';
-}
-
 /** A registration with the values in force: the override before the registered ones. @param {Claim} claim */
 export function rowOf(claim) {
-  const { instance, override = {}, health = healthOfOlderMember(claim) } = claim;
+  const { instance, override = {} } = claim;
+  // Users who may only read get an instance without its registration.
+  const health = claim.health ?? (instance.healthy === false ? 'HEALTH_REGISTERED_UNHEALTHY' : 'HEALTH_HEALTHY');
   // Two spellings of one address are two rows.
   const name = `${instance.ip}:${instance.port ?? 0}@${instance.cluster}`;
   return {

@@ -27,10 +27,10 @@ const placeIn = (coded) => coded?.arguments?.find((/** @type {{code?: string}} *
   ?.arguments?.map((/** @type {{text?: string}} */ { text }) => text);
 
 /**
- * A failed check with its place. Servers up to release 0.4 have that place only at the start of the message.
+ * A failed check with its place.
  * @param {Error & { coded?: Coded }} error
  */
 export function problemOf({ message, coded }) {
-  const [line = 0, column = 0] = placeIn(coded) ?? /^content: line (\d+), column (\d+):/.exec(message)?.slice(1) ?? [];
+  const [line = 0, column = 0] = placeIn(coded) ?? [];
   return { text: fromServer(message, coded), line: Number(line), column: Number(column) };
 }

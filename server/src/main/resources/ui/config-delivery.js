@@ -29,7 +29,7 @@ function useSummary(request) {
   const isDenied = useRef(false);
   return usePoll(async () => (isDenied.current ? undefined : call('Config/GetDelivery', request).catch((error) => {
     isDenied.current = error.code === 'permission_denied';
-    if (!isDenied.current && error.code !== 'unimplemented') throw error;
+    if (!isDenied.current) throw error;
   })), PAUSE_MS);
 }
 

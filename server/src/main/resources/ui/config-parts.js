@@ -17,15 +17,14 @@ import { namespace } from './route.js';
 export const nameOf = ({ group, dataId }) => `${group}/${dataId}`;
 
 /**
- * Whether to offer a change of a configuration, of some in a namespace, or of any. Older members do not list the
- * grants; then the server's check decides.
+ * Whether to offer a change of a configuration, of some in a namespace, or of any.
  * @param {Partial<ConfigKey>} key
  */
 export function mayWrite({ namespace: id, group, dataId } = {}) {
   const { configGrants } = /** @type {{configGrants?: {role: string, namespace: string, prefix: string}[]}} */ (access);
   return configGrants?.some((grant) => grant.role !== 'read'
     && (!id || ['*', id].includes(grant.namespace))
-    && (!dataId || `${group}/${dataId}`.startsWith(grant.prefix))) ?? true;
+    && (!dataId || `${group}/${dataId}`.startsWith(grant.prefix))) ?? false;
 }
 
 /** @param {Configuration[]} configs */

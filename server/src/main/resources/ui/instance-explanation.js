@@ -20,7 +20,7 @@ export function Explanation({ service, row, onClose }) {
   const { data, error } = useCall('Operator/Explain', request);
   /** @type {{ topic: string, text: string, codedText?: object, reason?: boolean }[]} */
   const facts = data?.facts ?? [];
-  /** Members up to 0.4 send only the facts. @type {import('./claims.js').State[]} */
+  /** @type {import('./claims.js').State[]} */
   const states = data?.states ?? [];
   // Health is no reason while the protection threshold lists the instance, but it is what people look for.
   /** @param {typeof facts[number]} fact */

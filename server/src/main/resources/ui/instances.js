@@ -3,7 +3,7 @@
 
 // The instances of a service: one line each, the unhealthy ones first.
 import { html, useEffect, useState } from './preact.js';
-import { call, onEvent, useCall } from './api.js';
+import { onEvent, useCall } from './api.js';
 import { overrideText, pairs, rowOf } from './claims.js';
 import { actions, targetsOf } from './instance-actions.js';
 import { InstanceDialog } from './instance-dialog.js';
@@ -36,7 +36,7 @@ const causes = {
 };
 
 /**
- * Healthy instances come without states. So do all from members up to 0.4, and for users who may only read.
+ * Healthy instances come without states. So do all for users who may only read.
  * @param {Row} row @returns {import('./claims.js').State[]}
  */
 function statesFromFlags(row) {
@@ -94,19 +94,9 @@ const columnsFor = (rows) => [
   [t('Metadata'), (row) => metadata(row) && html`<span class="soft mono">${metadata(row)}</span>`, 'metadata'],
 ];
 
-/**
- * During a rolling upgrade, a load balancer may send the call to a member of 0.4, which rejects an unknown field.
- * @param {string} method
- * @param {object} [request]
- */
-const callAnyMember = (method, request = {}) => call(method, request).catch((failure) => {
-  if (failure.code !== 'invalid_argument') throw failure;
-  return call(method, { ...request, withStates: undefined });
-});
-
 /** @param {{ service: import('./claims.js').Service }} props */
 export function Instances({ service }) {
-  const { data, error, reload } = useCall('Operator/ListClaims', { service, withStates: true }, 'change', callAnyMember);
+  const { data, error, reload } = useCall('Operator/ListClaims', { service, withStates: true });
   const [explained, explain] = useState(null);
   /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
   const [dialogs, setDialogs] = useState([]);

@@ -50,11 +50,6 @@ export const RolloutFields = () => html`
 export async function startRollout(publish, { steps, excluded, failIf, deadline }) {
   const exclusions = excluded.split(',').map((each) => each.trim()).filter(Boolean).map(exclusion);
   const criteria = { failIf: failIf.trim() || undefined, deadlineMs: Math.round(Number(deadline) * 60000) || undefined };
-  // Behind a load balancer, an older member could get the request and would ignore these fields.
-  if ((criteria.failIf || criteria.deadlineMs)
-    && !(await call('Config/ListRollouts', { namespace: publish.key.namespace })).supportsCriteria) {
-    throw new Error(t('A member may be too old for a query or a deadline. Upgrade and start all members.'));
-  }
   return call('Config/StartRollout', { publish, steps, exclusions, ...criteria });
 }
 

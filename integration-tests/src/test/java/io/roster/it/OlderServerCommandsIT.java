@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Today's commands against a released server that knows neither scopes, audit searches nor secrets. */
 @Tag("upgrade")
@@ -63,6 +64,23 @@ class OlderServerCommandsIT {
             assertThat(run(old, "config get a --linearizable", 1)).contains("has not confirmed a linearizable read");
             assertThat(run(old, "rollout start a.yaml --deadline 1h", 1)).contains("too old for --fail-if");
             assertThat(run(old, "secret status", 1)).contains("may be too old");
+        }
+    }
+
+    /** Release 0.4 would ignore these options, and publish for all listeners. */
+    @Test
+    void rolloutOptionsThatAServerLacksChangeNothing(@TempDir Path folder) throws Exception {
+        Path released = RELEASED.resolveSibling("0.4.jar");
+        assumeTrue(Files.exists(released), "the released server 0.4 is not built");
+        Path file = Files.writeString(folder.resolve("a.yaml"), "a: 1");
+        try (RosterProcess server = RosterProcess.startOn(
+                RosterProcess.freePorts(), Map.of(RosterProcess.SERVER_JAR, released.toString()))) {
+            int old = server.port();
+            assertThat(run(old, "config apply " + folder + " --rollout=100%:1s", 1))
+                    .contains("the server is too old for --rollout");
+            assertThat(run(old, "rollout start a.yaml " + file + " --fail-if=up==0", 1))
+                    .contains("a server may be too old for --fail-if");
+            assertThat(run(old, "config apply " + folder + " --dry-run", 0)).contains("1 change to apply");
         }
     }
 

@@ -181,7 +181,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 new ClusterKey(key, keys.directory(), () -> known.present().members(), base.workers()), self);
     }
 
-    /** Called before any data is opened, so that a rejected server can still be started with release 0.4. */
+    /** Called before any data is opened, so that a rejected server can still be started with the previous release. */
     private void checkReleases() throws IOException {
         Threads.await(port.askVersions(List.copyOf(calls.all().values()), logMembers.size()), "asking for versions");
         port.checkReleases(logMembers.size());
@@ -223,11 +223,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 new InetSocketAddress(config.cluster().bind(), config.cluster().port());
         sharedLog.start();
         try {
-            // Members of release 0.4 need a higher one than that of the last run.
-            long startMs = Math.max(
-                    System.currentTimeMillis(),
-                    base.node().registry().clock().rising().nowMs());
-            port.open(address, service, base.durable() == null ? null : logMembers, startMs);
+            port.open(address, service, base.durable() == null ? null : logMembers, System.currentTimeMillis());
         } catch (IOException failure) {
             throw new BindFailedException(address, Setting.CLUSTER_PORT, failure);
         }

@@ -41,7 +41,7 @@ class DoubleReconnectTest extends Sites {
         assertThat(received).allSatisfy(lists -> assertThat(lists).containsOnly(Set.of(1)));
     }
 
-    /** A member without the Nacos protocol rejects the question, as one of release 0.4 does. */
+    /** A member without the Nacos protocol rejects the question. */
     @Test
     void itsInstanceStaysListedIfAMemberCannotTell() {
         List<Site> members = new ArrayList<>(cluster(ports, SETTINGS));

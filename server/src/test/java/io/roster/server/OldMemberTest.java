@@ -43,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class OldMemberTest {
 
-    private static final int RELEASE_0_3 = 2;
     private static final int RELEASE_0_4 = 3;
+    private static final int RELEASE_0_5 = 4;
 
     @TempDir
     private Path folder;
@@ -61,32 +61,32 @@ class OldMemberTest {
 
     @Test
     void aServerDoesNotStartWhileTheUpgradeToThePreviousReleaseIsIncomplete() throws IOException {
-        startMember(1, new AtomicInteger(RELEASE_0_4));
-        startMember(2, new AtomicInteger(RELEASE_0_3));
+        startMember(1, new AtomicInteger(RELEASE_0_5));
+        startMember(2, new AtomicInteger(RELEASE_0_4));
 
         assertThatThrownBy(this::start)
                 .hasMessageContainingAll(
                         name(2) + " is rejected",
-                        "Upgrade all servers to 0.4 first",
+                        "Upgrade all servers to 0.5 first",
                         "stop all servers and upgrade them together");
     }
 
     @Test
     void theOpenStreamOfAMemberEndsWhenItReportsAnOldVersion() throws Exception {
-        AtomicInteger version = new AtomicInteger(RELEASE_0_4);
+        AtomicInteger version = new AtomicInteger(RELEASE_0_5);
         startMember(2, version);
         start();
         Stream accepted = followAs(2);
         accepted.started().get();
 
-        version.set(RELEASE_0_3);
+        version.set(RELEASE_0_4);
 
         assertThat(accepted.ended().get().getDescription()).startsWith(name(2) + " is rejected");
         Stream next = followAs(2);
         assertThat(next.ended().get().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(next.started()).isCompletedExceptionally();
 
-        version.set(RELEASE_0_4);
+        version.set(RELEASE_0_5);
 
         eventually(() -> followAs(2)
                 .started()

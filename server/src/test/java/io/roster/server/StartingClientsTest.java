@@ -89,8 +89,6 @@ class StartingClientsTest extends Sites {
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of());
         eventually(() -> members.get(0).publish("opens-the-log", OLD));
-        eventually(() ->
-                assertThat(members).allMatch(each -> each.parts().configs.store.supportsRolloutRules()));
         String leader = members.get(0)
                 .operator()
                 .listMembers(ListMembersRequest.getDefaultInstance())

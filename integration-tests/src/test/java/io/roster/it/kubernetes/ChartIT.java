@@ -217,7 +217,7 @@ class ChartIT {
     @Test
     void serversPreferDifferentZonesAndNodesAlsoAfterAnUpgrade() throws Exception {
         Release release = Release.in(plane, "restricted");
-        release.apply(ChartVersion.RELEASED, "").succeeded();
+        release.apply(ChartVersion.WITHOUT_POD_SETTINGS, "").succeeded();
 
         assertThat(release.apply(ChartVersion.CURRENT, "").succeeded()).doesNotContain("WARNING: ");
 

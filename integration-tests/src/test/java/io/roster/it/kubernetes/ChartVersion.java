@@ -12,10 +12,12 @@ import java.util.stream.Stream;
 enum ChartVersion {
     /** Its pods have a fixed member list, and do not set {@code runAsNonRoot}. */
     FIXED_MEMBERS("0.3.0", "released/0.3/chart"),
+    /** It lacks the values for scheduling and for the pods' settings. */
+    WITHOUT_POD_SETTINGS("0.4.0", "released/0.4/chart"),
     RELEASED("1.0.0", "released/" + ChartVersion.PREVIOUS_RELEASE + "/chart"),
     CURRENT("2.0.0", "../server/release/chart");
 
-    private static final String PREVIOUS_RELEASE = "0.4";
+    private static final String PREVIOUS_RELEASE = "0.5";
 
     private final String version;
     private final String directory;
@@ -25,7 +27,7 @@ enum ChartVersion {
         this.directory = directory;
     }
 
-    /** The server's jar in an image such as {@code roster:1.0.0}. No test runs the pods of {@link #FIXED_MEMBERS}. */
+    /** The server's jar in an image such as {@code roster:1.0.0}. No test runs the pods of older charts. */
     static String jarOf(String image) {
         return image.endsWith(':' + RELEASED.version)
                 ? Tool.built("released-servers/" + PREVIOUS_RELEASE + ".jar")

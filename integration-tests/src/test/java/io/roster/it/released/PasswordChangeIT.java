@@ -231,33 +231,6 @@ class PasswordChangeIT {
         fleet.assertNoListHasChanged();
     }
 
-    @Test
-    void aMemberOfAnOlderReleasePreventsARevocationButNoDeletion() throws Exception {
-        Path released = ReleasedState.of(DECRYPTING).server();
-        assumeTrue(Files.exists(released), "the released server is not built");
-        try (ClusterProcesses cluster = new ClusterProcesses(
-                2,
-                false,
-                Map.of(RosterProcess.SERVER_JAR, released.toString()),
-                "--users=" + LoggedInFleet.writeUsers(folder),
-                "--token-key=" + Files.writeString(folder.resolve("token.key"), SecretKeys.newKey()))) {
-            cluster.server(1).stop();
-            cluster.restart(1, Map.of(RosterProcess.SERVER_JAR, ServerProgram.JAR.toString()));
-            TextClient admin = LoggedInFleet.connect(cluster.ports().get(1));
-            opened.push(admin);
-
-            await().atMost(Timeouts.PROCESS)
-                    .untilAsserted(() -> assertThat(admin.call("roster.v1.Operator/RevokeLogins {\"user\":\"orders\"}")
-                                    .toString())
-                            .contains("FAILED_PRECONDITION", "upgrade that server first"));
-            await().atMost(Timeouts.PROCESS)
-                    .ignoreExceptions()
-                    .untilAsserted(() ->
-                            admin.require("roster.v1.Operator/SetUser {\"name\":\"ann\",\"password\":\"first\"}"));
-            admin.require("roster.v1.Operator/DeleteUser {\"name\":\"ann\"}");
-        }
-    }
-
     private LoggedInFleet startFleet(long tokenLifetimeMs) throws Exception {
         LoggedInFleet fleet = new LoggedInFleet(folder, tokenLifetimeMs);
         opened.push(fleet::stop);

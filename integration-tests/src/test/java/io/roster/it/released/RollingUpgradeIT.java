@@ -36,7 +36,7 @@ class RollingUpgradeIT {
     private static final ReleasedState FIRST_WITH_CLUSTERS = ReleasedState.of("0.2");
 
     private static final List<String> BOTH_WAYS =
-            List.of("Upgrade all servers to 0.4 first", "stop all servers and upgrade them together");
+            List.of("Upgrade all servers to 0.5 first", "stop all servers and upgrade them together");
 
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
@@ -128,10 +128,15 @@ class RollingUpgradeIT {
         assertThat(servers.data(0).resolve("before-upgrade.backup")).doesNotExist();
         assertThatItWorks(1, publication("beside-the-rejected", "1"));
 
-        for (int i = 0; i < servers.size(); i++) {
-            servers.replace(i, ReleasedState.newest());
-            servers.awaitConnections();
-            awaitLogOnAll();
+        // Release 0.4 runs beside all older ones, and each later release only beside the one before it.
+        List<ReleasedState> releases = ReleasedState.all();
+        int next = Math.max(releases.indexOf(state) + 1, releases.indexOf(ReleasedState.of("0.4")));
+        for (ReleasedState release : releases.subList(next, releases.size())) {
+            for (int i = 0; i < servers.size(); i++) {
+                servers.replace(i, release);
+                servers.awaitConnections();
+                awaitLogOnAll();
+            }
         }
         for (int i = 0; i < servers.size(); i++) {
             servers.upgrade(i);
@@ -174,7 +179,7 @@ class RollingUpgradeIT {
         awaitLogOnAll();
         assertThatItWorks(2, "GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected");
         await().atMost(Timeouts.EVENT)
-                .until(() -> members(0).at("/durableLog/clusterVersion").asInt() == 4);
+                .until(() -> members(0).at("/durableLog/clusterVersion").asInt() == 5);
     }
 
     @Test
@@ -288,7 +293,7 @@ class RollingUpgradeIT {
         drainAndSetARule();
         upgrade(0);
         assertThatEachServerPublishes("one-new");
-        assertThat(members(0).at("/durableLog/clusterVersion").asInt()).isEqualTo(3);
+        assertThat(members(0).at("/durableLog/clusterVersion").asInt()).isEqualTo(4);
         awaitOnAll("127.0.0.61");
         assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
         awaitOnAll("127.0.0.61", "127.0.0.52");

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rollouts that begin on servers of 0.4, to clients with the SDK of 0.4, while the servers are replaced one by one. */
+/** Rollouts that begin on servers of 0.5, to clients with the SDK of 0.5, while the servers are replaced one by one. */
 @Tag("upgrade")
 class RolloutUpgradeIT {
 
-    private static final ReleasedState RELEASE = ReleasedState.of("0.4");
+    private static final ReleasedState RELEASE = ReleasedState.of("0.5");
 
     /** The two configurations of a {@link ListeningProgram}. */
     private static final String PROMOTED = "app";
@@ -86,7 +86,6 @@ class RolloutUpgradeIT {
         assertThat(promoted.path("reason").asText()).contains("2 of 2 clients stayed healthy");
         assertThat(call("GetRollout", ROLLED_BACK).path("chosen")).isEqualTo(chosen);
 
-        // Release 0.4 gives no place to a starting process, and counts no early stops.
         for (int stops = 1; stops <= 2; stops++) {
             Client starting = startClient();
             starting.awaitContent(ROLLED_BACK, "new");

@@ -151,7 +151,7 @@ public final class ConfigParts {
                         ::addTo,
                 new ConfigTransferCalls(store, permissions, publisher, transfers, clusterListeners, searches, decoder)
                         ::addTo,
-                new RolloutCalls(store, permissions, publisher, checks, rollouts, access, decoder, workers)::addTo,
+                new RolloutCalls(permissions, publisher, checks, rollouts, access, decoder, workers)::addTo,
                 acknowledgements::addTo);
         secretCalls = new SecretCalls(
                 new UnaryMethods(access, usages, members.readIndex(), SecretsGrpc.getServiceDescriptor()),

@@ -41,11 +41,6 @@ public interface ConfigStore {
         return false;
     }
 
-    /** False beside a member of release 0.4, which cannot apply the progress that the present rules store. */
-    default boolean supportsRolloutRules() {
-        return true;
-    }
-
     /**
      * Applies a command. Completes with the revision of the change, when it is on disk and every later read returns it.
      * Fails with a RegistryException.

@@ -280,20 +280,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
     }
 
-    /**
-     * Whether all members can apply the commands of a feature. In a cluster it is false until the log is open. The log
-     * checks each command again, so a caller need not ask if it has no other way.
-     */
-    public boolean supports(ClusterFeature feature) {
-        return !isShared || feature.isIn(commands.view().clusterVersion());
-    }
-
-    @Override
-    public boolean supportsRolloutRules() {
-        // A new cluster has no version yet. Its log checks the first command.
-        return commands.view().clusterVersion() == 0 || supports(ClusterFeature.ROLLOUT_RULES);
-    }
-
     /** What fails in the background. */
     public Stream<Problem> problems() {
         return commands.problems();

@@ -25,7 +25,10 @@ import java.util.function.ToIntFunction;
 public final class FormatVersions {
 
     /** The version of the previous release. Members of older ones are rejected, so a cluster can always apply it. */
-    public static final int OLDEST_MEMBER = 3;
+    public static final int OLDEST_MEMBER = 4;
+
+    /** The version of this release, and of each field that it adds. Members tell each other's release by it. */
+    private static final int NEWEST = 5;
 
     private static final int FIRST = 1;
 
@@ -35,8 +38,6 @@ public final class FormatVersions {
 
     /** The fields that are newer than the first version. Reading their options for each command would be slower. */
     private final Map<FieldDescriptor, Integer> versions = new HashMap<>();
-
-    private final int newest;
 
     /**
      * By type, the fields that are newer or can contain a newer one. Each command is searched for them. Types without such
@@ -55,7 +56,6 @@ public final class FormatVersions {
                 versions.put(field, version);
             }
         }
-        newest = Collections.max(versions.values());
         // Each round finds the fields that contain those of the round before.
         int before;
         do {
@@ -85,7 +85,7 @@ public final class FormatVersions {
 
     /** The newest version. */
     public int newest() {
-        return newest;
+        return NEWEST;
     }
 
     /** The version that brought a field. */

@@ -62,8 +62,6 @@ public enum RolloutText implements Template {
     PROMETHEUS_SECRET_UNUSABLE("the server cannot read a password or token from prometheus-secret-file"),
     NOT_STARTED("the rollout was not started: {0}"),
     QUERY_FAILS_ALREADY("{0} even without the new content; correct the query, or wait until it returns nothing"),
-    CRITERIA_NEED_UPGRADE(
-            "a member may be too old for a query or a deadline (see roster members); upgrade and start all members"),
     VALID_PLACEHOLDER("=~ before $instances, which is a regular expression"),
     STARTUP_FAILED("no client has started successfully with the new content: {0}"),
     STOPPED_IN_ORDER("{0} of the chosen clients shut down gracefully"),

@@ -169,7 +169,7 @@ class CommandMapperTest {
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
         assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("version 5 (expected: at most 4): a newer release of Roster wrote it");
+                .hasMessageContaining("version 6 (expected: at most 5): a newer release of Roster wrote it");
     }
 
     @Test
@@ -182,7 +182,7 @@ class CommandMapperTest {
                                 .build())
                 .build();
         assertIsOfANewerServer(
-                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(5));
+                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(6));
         assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
         StoredConfigCommand kind =
                 StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();

@@ -88,7 +88,6 @@ class FormatVersionsTest {
                 messages + "StoredCluster.checker", 3,
                 messages + "StoredInstances.by_address", 4);
         FormatVersions table = new FormatVersions(field -> since.getOrDefault(field.getFullName(), 0));
-        assertThat(table.newest()).isEqualTo(4);
 
         StoredConfigCommand quota = StoredConfigCommand.newBuilder()
                 .setQuota(StoredConfigQuota.getDefaultInstance())

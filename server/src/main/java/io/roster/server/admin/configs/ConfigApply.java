@@ -110,7 +110,6 @@ public final class ConfigApply {
         if (!request.getWithRollouts()) {
             return finish(caller, namespace, request, plan, response);
         }
-        checkMembersAreUpgraded();
         return listeners
                 .find(plan.changedKeys())
                 .thenComposeAsync(
@@ -119,14 +118,6 @@ public final class ConfigApply {
                             return finish(caller, namespace, request, plan, response);
                         },
                         imports);
-    }
-
-    /** Behind a load balancer, the caller's next request may reach any member. An older one would publish for all. */
-    private void checkMembersAreUpgraded() {
-        if (!store.supportsRolloutRules()) {
-            throw RegistryException.precondition("nothing was applied: a member may be too old for an apply with"
-                    + " rollouts (see roster members). Upgrade and start all members, or use rollout start");
-        }
     }
 
     private CompletableFuture<ApplyConfigsResponse> finish(

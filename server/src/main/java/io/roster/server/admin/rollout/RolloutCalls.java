@@ -62,7 +62,6 @@ public final class RolloutCalls {
     /** These only compute, and commands repeat them while they wait for a rollout. */
     private static final Purpose STATUS = new Purpose("rollout-status", "searches", 2, 1_000);
 
-    private final ConfigStore store;
     private final ConfigPermissions permissions;
     private final ConfigPublisher publisher;
     private final ConfigChecks checks;
@@ -74,7 +73,6 @@ public final class RolloutCalls {
     private final Lane statusReads;
 
     public RolloutCalls(
-            ConfigStore store,
             ConfigPermissions permissions,
             ConfigPublisher publisher,
             ConfigChecks checks,
@@ -82,7 +80,6 @@ public final class RolloutCalls {
             AccessControl access,
             NativeDecoder decoder,
             Workers workers) {
-        this.store = store;
         this.permissions = permissions;
         this.publisher = publisher;
         this.checks = checks;
@@ -193,7 +190,7 @@ public final class RolloutCalls {
         List<RolloutStatus> found = request.getIncludeEnded() ? rollouts.list(wanted) : running(wanted);
         ListRolloutsResponse.Builder response = ListRolloutsResponse.newBuilder()
                 .setMore(found.size() > PAGE_SIZE)
-                .setSupportsCriteria(store.supportsRolloutRules());
+                .setSupportsCriteria(true);
         found.stream()
                 .limit(PAGE_SIZE)
                 .forEach(each -> response.addRollouts(encoder(caller, each).summary()));

@@ -225,13 +225,8 @@ public final class RolloutChecks implements AutoCloseable {
                         .join();
                 log.info("the rollout of {} is migrated", key);
             }
-        } else if (!store.supportsRolloutRules()) {
-            // Members of release 0.4 run the rollout. This one may only end it, and with the failures that they know.
-            if (verdict.rollsBack()) {
-                store(key, rollout, verdict, asReleased(verdict.progress()));
-            }
         } else if (verdict.changes(rollout)) {
-            store(key, rollout, verdict, verdict.progress());
+            store(key, rollout, verdict);
         }
     }
 
@@ -258,22 +253,14 @@ public final class RolloutChecks implements AutoCloseable {
         return verdict;
     }
 
-    private static Progress asReleased(Progress progress) {
-        return progress.withStepMs(0)
-                .withStops(0)
-                .withFailures(progress.failures().stream()
-                        .filter(each -> each.kind() != Rollout.Failure.Kind.STOPPED_EARLY)
-                        .toList());
-    }
-
-    private void store(ConfigKey key, Rollout rollout, Verdict verdict, Progress progress) {
+    private void store(ConfigKey key, Rollout rollout, Verdict verdict) {
         Outcome outcome = verdict.outcome();
         if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
             secretChecks.checkReadable(key, rollout.version());
         }
         // The history shows the time of day.
         Outcome dated = outcome == null ? null : outcome.at(members.wallClockMs());
-        store.execute(new ConfigCommand.UpdateRollout(key, rollout, progress, dated))
+        store.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), dated))
                 .join();
         logChange(key, rollout, verdict);
     }

@@ -86,9 +86,6 @@ public final class Rollouts {
         ConfigKey key = publish.key();
         Observation seen = observer.observe(key).join();
         Progress first = CanarySelection.first(steps, excluded, seen, clock.nowMs());
-        if (!criteria.equals(Rollout.Criteria.DEFAULT) && !store.supportsRolloutRules()) {
-            throw notStarted(RolloutText.CRITERIA_NEED_UPGRADE.of());
-        }
         ConfigEntry entry = store.configs().find(key);
         // If one runs, the log rejects this start or recognizes a repeated request.
         if (!criteria.failIf().isEmpty() && (entry == null || !entry.isRollingOut())) {

@@ -78,8 +78,7 @@ public final class StartingClients {
             if (check != null
                     && check.verdict().mayExpose()
                     && !check.clients().contains(identity)
-                    && state.isOutranked(state.resolve(key, client), entry.key())
-                    && store.supportsRolloutRules()) {
+                    && state.isOutranked(state.resolve(key, client), entry.key())) {
                 return command(entry.key(), rollout, identity, clock.nowMs());
             }
         }

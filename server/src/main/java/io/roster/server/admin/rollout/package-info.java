@@ -17,8 +17,7 @@
  *
  * <p>Each member repeats a rollout's query itself ({@code QueryResults}) and gives the judge an {@code Analysis}; no
  * check waits for it. A starting process gets its place from {@code StartingClients}, with a write before its first read
- * is answered. The read waits at most a second for that. Beside a member of release 0.4, which cannot apply this
- * progress, a member stores only rollbacks.
+ * is answered. The read waits at most a second for that.
  */
 @NullMarked
 package io.roster.server.admin.rollout;

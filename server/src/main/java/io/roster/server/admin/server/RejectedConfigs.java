@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The part of a problem report about configurations that listeners have rejected. It asks the members the overview's
- * question, which those of release 0.4 answer too. Thread: any.
+ * question. Thread: any.
  */
 public record RejectedConfigs(Problems problems, ListeningClients listeningClients) {
 

@@ -8,7 +8,6 @@ import io.roster.proto.v1.ListMembersResponse;
 import io.roster.server.cli.client.common.Connection;
 import io.roster.server.cli.client.common.ServerCommand;
 import io.roster.server.cli.client.common.Table;
-import io.roster.server.durable.ClusterFeature;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.stream.Collectors;
@@ -46,19 +45,8 @@ final class MembersCommand extends ServerCommand {
         out.println("Raft log: " + Table.printable(text(members.getDurableLog())));
         int version = members.getDurableLog().getClusterVersion();
         if (version > 0) {
-            out.println("Cluster version: " + versionText(version));
+            out.println("Cluster version: " + version);
         }
-    }
-
-    private static String versionText(int version) {
-        String missing = Stream.of(ClusterFeature.values())
-                .filter(feature -> !feature.isIn(version))
-                .map(ClusterFeature::description)
-                .collect(Collectors.joining(", "));
-        return version
-                + (missing.isEmpty()
-                        ? ""
-                        : ". These features are available once all members are upgraded and running: " + missing);
     }
 
     static String text(DurableLog log) {

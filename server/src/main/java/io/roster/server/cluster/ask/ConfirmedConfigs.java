@@ -45,11 +45,6 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     }
 
     @Override
-    public boolean supportsRolloutRules() {
-        return next.supportsRolloutRules();
-    }
-
-    @Override
     public boolean hasStartedEmpty() {
         return next.hasStartedEmpty();
     }

@@ -13,7 +13,6 @@ import io.roster.server.cluster.member.AgreedMembers;
 import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
-import io.roster.server.durable.ClusterFeature;
 import io.roster.server.durable.DurableStore;
 import io.roster.server.durable.Voters;
 import io.roster.server.loop.EventLoop;
@@ -185,7 +184,7 @@ public final class MemberAgreement implements AutoCloseable {
         AgreedMembers present = AgreedMembers.of(store.members());
         Map<String, Set<String>> lists = KnownMembers.listsIn(exchange());
         String rejected = "";
-        if (store.supports(ClusterFeature.MEMBERS_IN_LOG) && present.hasNews(lists)) {
+        if (present.hasNews(lists)) {
             // A new log is not confirmed before a majority has joined it.
             store.confirmCurrent().join();
             Voters voters = store.voters().join();
@@ -224,7 +223,7 @@ public final class MemberAgreement implements AutoCloseable {
                 : RegistryException.precondition(ErrorText.NO_SUCCESSOR.of(String.join(", ", staying.all())));
     }
 
-    /** The voters are connected to the leader, which says nothing about their links to each other. Release 0.4 does not report these. */
+    /** The voters are connected to the leader, which says nothing about their links to each other. */
     private boolean couldLead(String voter, Voters voters) {
         MembersReport report = lastReports.get(voter);
         Predicate<String> follows = other -> !voters.disconnected().contains(other)

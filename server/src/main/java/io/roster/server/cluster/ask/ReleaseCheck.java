@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Keeps members of an {@link OldRelease} out. Their calls look like those of 0.4, and only the status of a member's Raft
+ * Keeps members of an {@link OldRelease} out. Their calls look like those of newer ones, and only the status of a member's Raft
  * log has its format version. So a member is accepted until it has reported an old one; its open calls end then.
  * {@link GrpcTransport} asks for the status, and stops the calls in the other direction. Thread: any.
  */

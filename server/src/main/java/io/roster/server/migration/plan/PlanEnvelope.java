@@ -7,7 +7,7 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 
 /**
- * The form of a plan on disk, and in the messages of release 0.4. After a downgrade, release 0.3 would ignore {@code
+ * The form of a plan on disk. After a downgrade, release 0.3 would ignore {@code
  * read_only} and write to the source. So a read-only plan is wrapped in a failed check, which that version cannot start.
  * Stateless.
  */

@@ -290,7 +290,7 @@ public final class SharedPlan {
         });
         answers.values().stream()
                 .filter(MoveAnswer::hasPlan)
-                .forEach(answer -> accept(PlanEnvelope.unwrap(answer.getPlan())));
+                .forEach(answer -> accept(answer.getPlan()));
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;
@@ -323,7 +323,7 @@ public final class SharedPlan {
     /** Answers another server. */
     public MoveAnswer answer(MoveQuestion question) {
         if (question.hasPlan()) {
-            accept(PlanEnvelope.unwrap(question.getPlan()));
+            accept(question.getPlan());
         }
         MovePlan known = plan;
         MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());

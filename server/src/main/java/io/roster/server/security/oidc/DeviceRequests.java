@@ -35,7 +35,7 @@ final class DeviceRequests {
      * <ol>
      *   <li>Google and Dex need {@code client_id} in the body.
      *   <li>Keycloak can require PKCE. It is not the first choice, because the RFC, Google, Entra ID and Okta have none in
-     *       this flow, and a member of release 0.4 cannot poll with it.
+     *       this flow.
      *   <li>Okta rejects {@code client_id} beside credentials in the header.
      * </ol>
      */

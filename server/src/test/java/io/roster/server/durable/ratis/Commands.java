@@ -62,7 +62,7 @@ final class Commands implements CommandLog.Applier {
     /** A command that begins with {@code new} needs version 4. */
     @Override
     public int version(byte[] command) {
-        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 4 : 1;
+        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 5 : 1;
     }
 
     @Override

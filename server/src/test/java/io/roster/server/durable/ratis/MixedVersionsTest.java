@@ -37,7 +37,7 @@ class MixedVersionsTest {
     @TempDir
     private Path folder;
 
-    /** The servers that can apply version 4. */
+    /** The servers that can apply version 5. */
     private final Set<Member> updated = ConcurrentHashMap.newKeySet();
 
     private ConnectedLogs logs;
@@ -59,7 +59,7 @@ class MixedVersionsTest {
         LogAnswer.Builder changed = answer.toBuilder();
         if (answer.hasStatus()) {
 
-            changed.getStatusBuilder().setVersion(updated.contains(of) ? 4 : 3);
+            changed.getStatusBuilder().setVersion(updated.contains(of) ? 5 : 4);
         }
         return changed.build();
     }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
-import io.roster.server.durable.ClusterFeature;
 import io.roster.server.durable.LogPeers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,72 +100,72 @@ class OtherCopiesTest {
     @Test
     void theMemberToUpdateIsNamed() throws IOException {
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", version(4));
+        running.put("b:1", version(5));
         copies.ask();
-        assertThat(copies.obstacle(4))
+        assertThat(copies.obstacle(5))
                 .isEqualTo("c:1 is not connected, and may be too old to apply this change: start that server first");
 
-        running.put("c:1", version(3));
+        running.put("c:1", version(4));
         copies.ask();
-        assertThat(copies.obstacle(4)).isEqualTo("c:1 cannot apply this change: upgrade that server first");
+        assertThat(copies.obstacle(5)).isEqualTo("c:1 cannot apply this change: upgrade that server first");
 
-        running.put("c:1", version(5));
+        running.put("c:1", version(6));
         copies.ask();
-        assertThat(copies.obstacle(4)).isNull();
-        assertThat(copies.obstacle(5)).isEqualTo("b:1 cannot apply this change: upgrade that server first");
+        assertThat(copies.obstacle(5)).isNull();
+        assertThat(copies.obstacle(6)).isEqualTo("b:1 cannot apply this change: upgrade that server first");
     }
 
     @Test
     void theClusterVersionIsTheLowestOfTheMembers() throws IOException {
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", version(4));
-        running.put("c:1", version(3));
+        running.put("b:1", version(5));
+        running.put("c:1", version(4));
         copies.ask();
-        assertThat(copies.clusterVersion()).isEqualTo(3);
+        assertThat(copies.clusterVersion()).isEqualTo(4);
 
         running.remove("c:1");
         copies.ask();
-        assertThat(ClusterFeature.LOGIN_REVOCATION.isIn(copies.clusterVersion()))
+        assertThat(copies.clusterVersion())
                 .as("c may return with its version")
-                .isFalse();
+                .isEqualTo(4);
 
-        running.put("c:1", version(4));
+        running.put("c:1", version(5));
         copies.ask();
         running.clear();
-        assertThat(ClusterFeature.LOGIN_REVOCATION.isIn(new OtherCopies(peers, folder, digests).clusterVersion()))
+        assertThat(new OtherCopies(peers, folder, digests).clusterVersion())
                 .as("after a restart")
-                .isTrue();
+                .isEqualTo(5);
     }
 
     @Test
     void aMemberThatIsDownDoesNotMatterIfAllWereUpdatedBefore() throws IOException {
-        running.put("b:1", version(4));
-        running.put("c:1", version(4));
+        running.put("b:1", version(5));
+        running.put("c:1", version(5));
         new OtherCopies(peers, folder, digests).ask();
 
         running.remove("c:1");
         OtherCopies afterRestart = new OtherCopies(peers, folder, digests);
-        assertThat(afterRestart.obstacle(4)).isNull();
+        assertThat(afterRestart.obstacle(5)).isNull();
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(4)).isNull();
-        assertThat(afterRestart.obstacle(5)).isNotNull();
+        assertThat(afterRestart.obstacle(5)).isNull();
+        assertThat(afterRestart.obstacle(6)).isNotNull();
 
-        running.put("c:1", version(3));
+        running.put("c:1", version(4));
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(4))
+        assertThat(afterRestart.obstacle(5))
                 .as("the earlier version was started again")
                 .isEqualTo("c:1 cannot apply this change: upgrade that server first");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1", "2"})
+    @ValueSource(strings = {"", "1", "2", "3"})
     void aMajorityWritesAllOfThePreviousReleaseWhateverTheMembersHadBefore(String saved) throws IOException {
         Files.writeString(folder.resolve("common-version"), saved);
-        running.put("b:1", version(4));
+        running.put("b:1", version(5));
         OtherCopies copies = new OtherCopies(peers, folder, digests);
         copies.ask();
 
-        assertThat(copies.obstacle(3)).isNull();
-        assertThat(copies.clusterVersion()).isEqualTo(3);
+        assertThat(copies.obstacle(4)).isNull();
+        assertThat(copies.clusterVersion()).isEqualTo(4);
     }
 }

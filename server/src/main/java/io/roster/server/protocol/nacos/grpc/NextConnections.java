@@ -108,7 +108,7 @@ final class NextConnections {
         if (hasNext.test(findHere(request))) {
             return CompletableFuture.completedFuture(!registrations.stream().allMatch(Registration::wasReplaced));
         }
-        // A member that is overloaded or of an older release cannot tell. During a failover, a reconnect is likely.
+        // A member that is overloaded cannot tell. During a failover, a reconnect is likely.
         return question.askOthersWithin(request, ANSWER_MS)
                 .thenApply(answers -> answers.values().stream().anyMatch(hasNext)
                         || (!answers.failed().isEmpty() && gracePeriods.isExpected(client, loop)));
