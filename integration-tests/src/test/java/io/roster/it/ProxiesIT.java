@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.RosterClient;
 import io.roster.server.RosterServer;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.settings.Setting;
 import java.io.PrintWriter;

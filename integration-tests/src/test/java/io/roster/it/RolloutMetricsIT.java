@@ -11,7 +11,7 @@ import io.roster.bench.process.FreePort;
 import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

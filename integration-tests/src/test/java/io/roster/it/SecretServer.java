@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
 import io.roster.server.RosterServer;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.config.secret.SecretScope;
 import io.roster.server.security.authentication.ApiToken;

@@ -15,7 +15,7 @@ import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
 import io.roster.proto.xds.DiscoveryRequest;
 import io.roster.proto.xds.Node;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.io.PrintWriter;

@@ -17,7 +17,7 @@ import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.SecretsGrpc;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
 import io.roster.server.loop.Threads;

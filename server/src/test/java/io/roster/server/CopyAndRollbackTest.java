@@ -11,7 +11,7 @@ import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.StartRolloutRequest;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.config.secret.SecretScope;
 import io.roster.server.security.authentication.ApiToken;

@@ -14,7 +14,7 @@ import io.roster.proto.v1.WhyResponse;
 import io.roster.proto.v1.WhyResponse.Presence;
 import io.roster.proto.v1.WhyResponse.Unknown;
 import io.roster.proto.v1.WhyResponse.Verdict;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;
 import java.io.IOException;

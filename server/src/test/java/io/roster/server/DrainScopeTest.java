@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.proto.v1.ListInstancesRequest;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.ServiceRef;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;

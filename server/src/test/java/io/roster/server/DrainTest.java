@@ -10,7 +10,7 @@ import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.View;
 import io.roster.proto.v1.WatchRequest;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -10,7 +10,7 @@ import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ListAuditEventsRequest;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.server.cli.CommandProcess.Result;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.durable.BackupVerifier;
 import io.roster.server.durable.DurableFiles;
 import io.roster.server.durable.ratis.RatisLog;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -10,7 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.roster.proto.v1.ConfigDelivery;
 import io.roster.proto.v1.GetConfigDeliveryRequest;
 import io.roster.proto.v1.GrayRule;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.authentication.ApiToken;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.Resources;
 import io.roster.proto.v1.EndRolloutRequest;
 import io.roster.proto.v1.StartRolloutRequest;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;

@@ -7,7 +7,7 @@ import static io.roster.server.fixture.ScriptedPrometheus.SERIES;
 import static io.roster.server.fixture.ScriptedPrometheus.vector;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.ScriptedPrometheus;
 import io.roster.server.settings.Setting;

@@ -5,7 +5,7 @@ package io.roster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.v1.ForgetMemberRequest;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.fixture.Ports;
 import io.roster.server.settings.Setting;

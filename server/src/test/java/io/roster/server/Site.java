@@ -40,7 +40,7 @@ import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.WatchRequest;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;

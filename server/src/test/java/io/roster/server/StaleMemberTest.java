@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.CommandProcess.Result;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.loop.Threads;

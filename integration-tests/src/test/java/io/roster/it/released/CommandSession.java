@@ -11,7 +11,7 @@ import io.roster.it.DocumentedProxy;
 import io.roster.it.RosterProcess;
 import io.roster.it.ServerProgram;
 import io.roster.it.Timeouts;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;

@@ -4,7 +4,7 @@ package io.roster.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

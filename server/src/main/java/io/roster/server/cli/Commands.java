@@ -3,9 +3,9 @@
 package io.roster.server.cli;
 
 import io.roster.server.admin.api.ServerVersion;
-import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.Completion;
-import io.roster.server.cli.client.Examples;
+import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.cli.command.Completion;
+import io.roster.server.cli.command.Examples;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.text.Suggestion;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
-import io.roster.server.cli.client.common.Terminal;
+import io.roster.server.cli.command.common.Terminal;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.Passwords;

@@ -3,10 +3,10 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
-import io.roster.server.cli.client.common.CommandException;
-import io.roster.server.cli.client.common.FileArgument;
-import io.roster.server.cli.client.common.InputFile;
-import io.roster.server.cli.client.common.OutputFile;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.FileArgument;
+import io.roster.server.cli.command.common.InputFile;
+import io.roster.server.cli.command.common.OutputFile;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.durable.BackupVerifier;
 import io.roster.server.durable.DurableFiles;

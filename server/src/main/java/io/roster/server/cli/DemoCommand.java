@@ -4,7 +4,7 @@ package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.roster.server.cli.client.Examples;
+import io.roster.server.cli.command.Examples;
 import io.roster.server.cli.demo.Demo;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.logging.Logging;

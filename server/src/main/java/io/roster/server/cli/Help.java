@@ -3,8 +3,8 @@
 package io.roster.server.cli;
 
 import com.google.common.io.Resources;
-import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.Examples;
+import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.cli.command.Examples;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.RosterServer;
 import io.roster.server.admin.api.ServerVersion;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cli.jvm.ClassArchive;
 import io.roster.server.cli.jvm.NameCache;
 import io.roster.server.cli.jvm.NettyProperties;

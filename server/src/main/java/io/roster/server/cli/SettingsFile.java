@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli;
 
-import io.roster.server.cli.client.common.InputFile;
+import io.roster.server.cli.command.common.InputFile;
 import io.roster.server.security.files.SettingFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.Setting;

@@ -4,12 +4,12 @@ package io.roster.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.common.DurationOptions;
-import io.roster.server.cli.client.common.FileArgument;
-import io.roster.server.cli.client.common.InputFile;
-import io.roster.server.cli.client.common.OutputFile;
-import io.roster.server.cli.client.common.TimeArgument;
+import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.cli.command.common.DurationOptions;
+import io.roster.server.cli.command.common.FileArgument;
+import io.roster.server.cli.command.common.InputFile;
+import io.roster.server.cli.command.common.OutputFile;
+import io.roster.server.cli.command.common.TimeArgument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

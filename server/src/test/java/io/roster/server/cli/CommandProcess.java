@@ -4,7 +4,7 @@ package io.roster.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.settings.ConfigException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

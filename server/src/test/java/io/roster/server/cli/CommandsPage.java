@@ -5,8 +5,8 @@ package io.roster.server.cli;
 import static io.roster.server.cli.Reference.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.Examples;
+import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.cli.command.Examples;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -63,9 +63,9 @@ final class ExitCodesPage {
         | %s | The server ran out of memory. It exits so that a supervisor can restart it. |
         | %s | The server shut down after SIGTERM. The shutdown takes at most `--shutdown-grace`, plus `--leave-grace` in a cluster. |
         """.formatted(
-                        constant("cli.client.common.ServerCommand", "EXIT_REFUSED"),
+                        constant("cli.command.common.ServerCommand", "EXIT_REFUSED"),
                         constant("cli.Main", "EXIT_INVALID"),
-                        constant("cli.client.common.CommandException", "EXIT_FOUND"),
+                        constant("cli.command.common.CommandException", "EXIT_FOUND"),
                         results(),
                         constant("cli.Main", "EXIT_FAILED"),
                         constant("cli.Main", "EXIT_INVALID"),

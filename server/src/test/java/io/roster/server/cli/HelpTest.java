@@ -5,9 +5,9 @@ package io.roster.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.roster.server.cli.client.ClientCommands;
-import io.roster.server.cli.client.Completion;
-import io.roster.server.cli.client.Examples;
+import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.cli.command.Completion;
+import io.roster.server.cli.command.Examples;
 import io.roster.server.settings.Setting;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ package io.roster.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.cli.CommandProcess.Result;
-import io.roster.server.cli.client.ClientCommands;
+import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@
  * The web console: its files, its login and its live events. Its pages use the native protocol over HTTP.
  *
  * <p>The console is static files in {@code resources/ui}, with no build step. It uses only the public API
- * ({@code HttpCalls}), and refetches when {@code LiveEvents} signals a change. The commands in {@code cli.client} use
+ * ({@code HttpCalls}), and refetches when {@code LiveEvents} signals a change. The commands in {@code cli.command} use
  * the same API.
  *
  * <p>The URL's hash holds the namespace, filters and open tab ({@code route.js}). {@code app.js} mounts a page anew

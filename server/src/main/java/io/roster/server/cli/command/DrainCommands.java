@@ -1,0 +1,254 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command;
+
+import io.roster.proto.v1.DrainAllRequest;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.DrainRequest;
+import io.roster.proto.v1.DrainResponse;
+import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ListDrainsRequest;
+import io.roster.proto.v1.ListDrainsResponse;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.SingleInstance;
+import io.roster.proto.v1.UndrainRequest;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.DurationOptions;
+import io.roster.server.cli.command.common.Table;
+import java.io.PrintWriter;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code drain}, {@code undrain} and {@code rehearse stop}. */
+final class DrainCommands {
+
+    private DrainCommands() {}
+
+    @Command(
+            description = "Takes an instance, host, zone or application out of traffic for a graceful shutdown, and "
+                    + "waits until every subscriber has the new list. Exits with 1 if the wait for subscribers "
+                    + "times out.")
+    static final class Drain extends SelectingCommand {
+
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "SERVICE",
+                description =
+                        "The service, to drain a single instance. In this form, -n and -g default to ROSTER_NAMESPACE and ROSTER_GROUP, or else to public and DEFAULT_GROUP, and --cluster to the cluster of the address.")
+        private String service = "";
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
+        private String address = "";
+
+        @Option(
+                names = "--dry-run",
+                description =
+                        "Show what each service would lose, and change nothing. Exits with 3 if a service would lose "
+                                + "more than half of its healthy instances, or needs --force.")
+        private boolean isDryRun;
+
+        @Option(names = "--keep-listed", description = "Set the weight of that instance to 0 instead of disabling it.")
+        private boolean isKeptListed;
+
+        @Option(
+                names = "--force",
+                description = "With --ip, --zone or --app: drain even if consumers then get no healthy instance, or "
+                        + "unhealthy ones.")
+        private boolean isForced;
+
+        @Option(names = "--hold", description = "Keep the drain until undrain, also for instances that register later.")
+        private boolean isHeld;
+
+        @Option(
+                names = "--reason",
+                paramLabel = "TEXT",
+                description = "The reason for the drain. explain and undrain show it with your user name.")
+        private String reason = "";
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                converter = DurationOptions.Seconds.class,
+                defaultValue = "10",
+                description = "How many seconds to wait for subscribers, 1 to 30. Default: 10.")
+        private int timeoutS;
+
+        @Override
+        protected void run(Connection server, PrintWriter out) {
+            if (isSelecting() ? !service.isEmpty() || isKeptListed : address.isEmpty()) {
+                throw whichInstances();
+            }
+            InstanceSelector selector = isSelecting()
+                    ? selector()
+                    : single(server, service, address)
+                            .mergeInstance(SingleInstance.newBuilder()
+                                    .setKeepListed(isKeptListed)
+                                    .build())
+                            .build();
+            if (isDryRun) {
+                invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
+                dryRun(server, selector, out);
+            } else if (!(isSelecting() ? drainAll(server, selector, out) : drainOne(server, selector, out))) {
+                throw new CommandException(
+                        "the drain is in effect, but not all subscribers have confirmed the new list yet. Repeat the command to wait again");
+            }
+        }
+
+        private boolean drainAll(Connection server, InstanceSelector selector, PrintWriter out) {
+            DrainEffect effect = send(
+                    selector,
+                    () -> server.drains()
+                            .drain(DrainAllRequest.newBuilder()
+                                    .setSelector(selector)
+                                    .setForce(isForced)
+                                    .setHold(isHeld)
+                                    .setReason(reason)
+                                    .setTimeoutMs(timeoutS * 1_000L)
+                                    .build()));
+            print(effect, out);
+            checkDetails(effect.hasDetails());
+            PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
+            if (effect.getInstances() == 0) {
+                invocation.warn("no instance matches yet; the drain will apply to those that register later");
+            }
+            if (effect.getComplete() && !isJson()) {
+                if (effect.getAlreadyDrained() > 0) {
+                    out.println("Instances that were already drained: " + effect.getAlreadyDrained() + " of "
+                            + effect.getInstances() + ". The undrain command below also returns them to traffic.");
+                }
+                out.println(Table.printable("Drained. All subscribers have the new lists. To undo it: roster undrain "
+                        + options(selector)));
+            }
+            return effect.getComplete();
+        }
+
+        private boolean drainOne(Connection server, InstanceSelector selector, PrintWriter out) {
+            invocation.warnOfIgnored("for one instance: it is drained even if it is the last", "--force");
+            ServiceRef ref = selector.getInstance().getService();
+            String callers = isJson() ? "" : DiagnosisCommands.callersOf(server, ref);
+            if (!callers.isEmpty()) {
+                out.println(Table.printable("Consumers: " + callers));
+                out.flush();
+            }
+            DrainResponse drained = server.operator()
+                    .drain(DrainRequest.newBuilder()
+                            .setService(ref)
+                            .setInstance(selector.getInstance().getKey())
+                            .setHold(isHeld)
+                            .setReason(reason)
+                            .setKeepListed(isKeptListed)
+                            .setTimeoutMs(timeoutS * 1_000L)
+                            .build());
+            // Beside an older server, the drain is an override.
+            boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
+            checkDetails(isDrain);
+            PropagationText.warnOfLost(drained.getPropagation().getLostMembersList(), invocation);
+            if (drained.getMigrating()) {
+                invocation.warn(MIGRATING);
+            }
+            if (drained.getIgnoringEmptyListCount() > 0) {
+                invocation.warn(Table.printable(IGNORING + String.join(",", drained.getIgnoringEmptyListList())));
+            }
+            if (isJson()) {
+                out.println(json(drained, true));
+            } else if (drained.getPropagation().getComplete()) {
+                out.println(
+                        "Drained. All subscribers have the new list. Let running requests finish, then stop the application.");
+                out.println("To undo it: roster "
+                        + (isDrain ? "undrain " + options(selector) : "override " + options(selector) + " --remove"));
+            } else {
+                PropagationText.print(drained.getPropagation(), out);
+            }
+            return drained.getPropagation().getComplete();
+        }
+
+        private void checkDetails(boolean areKnown) {
+            if (!areKnown && (isHeld || !reason.isEmpty())) {
+                throw new CommandException(
+                        "the drain is in effect, but this server is too old for --hold and --reason and has ignored them. Upgrade it to use them");
+            }
+        }
+    }
+
+    @Command(
+            description =
+                    "Ends the drain of an instance, host, zone or application. Without arguments, lists the active drains.")
+    static final class Undrain extends SelectingCommand {
+
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "SERVICE",
+                description = "The service, to undrain a single instance. The defaults are those of drain.")
+        private String service = "";
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
+        private String address = "";
+
+        @Override
+        protected void run(Connection server, PrintWriter out) {
+            if (!service.isEmpty() && (isSelecting() || address.isEmpty())) {
+                throw whichInstances();
+            }
+            if (service.isEmpty() && !isSelecting()) {
+                list(server, out);
+                return;
+            }
+            InstanceSelector selector = isSelecting()
+                    ? selector()
+                    : single(server, service, address).build();
+            print(
+                    send(
+                            selector,
+                            () -> server.drains()
+                                    .undrain(UndrainRequest.newBuilder()
+                                            .setSelector(selector)
+                                            .build())),
+                    out);
+        }
+
+        private void list(Connection server, PrintWriter out) {
+            warnOfVariables();
+            ListDrainsResponse all = server.drains()
+                    .listDrains(ListDrainsRequest.newBuilder().setScope(scope()).build());
+            if (isNarrowed() && !all.hasScope()) {
+                throw serverTooOld();
+            }
+            Table table = new Table("DRAIN", "INSTANCES", "WHERE", "HOLD", "BY", "SINCE", "REASON");
+            Stream.concat(all.getDrainsList().stream(), all.getSingleDrainsList().stream())
+                    .forEach(each -> table.row(
+                            options(each.getSelector()),
+                            each.getInstances(),
+                            each.getPartsList().stream()
+                                    .map(part -> part.getScope().getNamespace()
+                                            + '/'
+                                            + part.getScope().getGroup())
+                                    .collect(Collectors.joining(",")),
+                            each.getDetails().getHold() ? "yes" : "no",
+                            each.getDetails().getAuthor().isEmpty()
+                                    ? "-"
+                                    : each.getDetails().getAuthor(),
+                            each.getDetails().getSinceMs() == 0
+                                    ? "-"
+                                    : Table.time(each.getDetails().getSinceMs()),
+                            each.getDetails().getReason()));
+            print(all, table, out);
+        }
+    }
+
+    @Command(
+            description = "Same as drain --dry-run. Exits with 3 if a service would lose more than half of its "
+                    + "healthy instances.")
+    static final class Rehearse extends SelectingCommand {
+
+        @Override
+        protected void run(Connection server, PrintWriter out) {
+            dryRun(server, selector(), out);
+        }
+    }
+}

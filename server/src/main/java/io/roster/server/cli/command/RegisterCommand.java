@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command;
+
+import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.RegisterInstanceRequest;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.ServerCommand;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code register}. */
+@Command(
+        description =
+                "Registers a persistent instance, such as a database. It stays until you deregister it, and the server "
+                        + "checks its health by connecting to its port.")
+final class RegisterCommand extends ServerCommand {
+
+    @Mixin
+    private final InstanceArgument instance = new InstanceArgument();
+
+    @Option(
+            names = "--weight",
+            paramLabel = "WEIGHT",
+            description = "Its relative share of the traffic, from 0 to 10,000. Default: 1.")
+    private double weight = 1;
+
+    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")
+    private final Map<String, String> metadata = new TreeMap<>();
+
+    @Override
+    protected void run(Connection server, PrintWriter out) {
+        InstanceKey key = instance.key();
+        print(
+                server.registry()
+                        .registerInstance(RegisterInstanceRequest.newBuilder()
+                                .setService(instance.service())
+                                .setInstance(Instance.newBuilder()
+                                        .setIp(key.getIp())
+                                        .setPort(key.getPort())
+                                        .setCluster(key.getCluster())
+                                        .setWeight(weight)
+                                        .setEphemeral(false)
+                                        .putAllMetadata(metadata))
+                                .build()),
+                "Registered. To remove it: roster deregister " + instance.text(key),
+                out);
+    }
+}

@@ -1,0 +1,290 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.DrainEffect;
+import io.roster.proto.v1.DrainScope;
+import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.RehearseRequest;
+import io.roster.proto.v1.ScopedSelector;
+import io.roster.proto.v1.ServiceEffect;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.proto.v1.SingleInstance;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Table;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/**
+ * A command about the instances of a machine, a zone or an application. Only typed options narrow its scope: a script that takes
+ * a machine out must get all its instances, whatever variables are set.
+ */
+abstract class SelectingCommand extends ServerCommand {
+
+    static final String IGNORING = "these consumers may ignore the empty list and keep calling: ";
+    static final String MIGRATING =
+            "a migration is running, and consumers that use the source registry are not counted or waited for; "
+                    + "before you stop an instance, make sure that it is disabled there too";
+
+    private static final String ALL = "*";
+
+    @Option(names = "--ip", paramLabel = "IP", description = "Select all instances with this IP address.")
+    private String ip = "";
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Select all instances in this zone.")
+    private String zone = "";
+
+    @Option(names = "--app", paramLabel = "APP", description = "Select all instances of this application.")
+    private String app = "";
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "Only in this namespace. Default: all (*), even if ROSTER_NAMESPACE is set.")
+    String namespace = "";
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "Only in this group. Default: all (*), even if ROSTER_GROUP is set.")
+    String group = "";
+
+    @Option(names = "--cluster", paramLabel = "NAME", description = "Only in this cluster. Default: all (*).")
+    String cluster = "";
+
+    final boolean isSelecting() {
+        return !(ip + zone + app).isEmpty();
+    }
+
+    /** Shows the effect of a drain. It has a call of its own: an older server would ignore a new field, and drain. */
+    final void dryRun(Connection server, InstanceSelector selector, PrintWriter out) {
+        DrainEffect effect = send(
+                selector,
+                () -> server.drains()
+                        .rehearse(RehearseRequest.newBuilder()
+                                .setSelector(selector)
+                                .build()));
+        print(effect, out);
+        if (effect.getServicesList().stream().anyMatch(each -> each.getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED)) {
+            throw CommandException.found("some services would lose more than half of their healthy instances");
+        } else if (effect.getServicesList().stream()
+                .anyMatch(each -> !each.getNeedsForce().isEmpty())) {
+            throw CommandException.found("some consumers would get unhealthy instances, or none");
+        }
+    }
+
+    /** The selector of one instance. Without a cluster, it has the one in which the address is registered. */
+    final InstanceSelector.Builder single(Connection server, String service, String address) {
+        ServiceRef ref = ServiceRef.newBuilder()
+                .setNamespace(namespace)
+                .setGroup(group)
+                .setName(service)
+                .build();
+        return InstanceSelector.newBuilder()
+                .setInstance(SingleInstance.newBuilder()
+                        .setService(ref)
+                        .setKey(InstanceArgument.find(
+                                server, ref, InstanceArgument.keyOrUsage(invocation, address, cluster))));
+    }
+
+    final RuntimeException whichInstances() {
+        return invocation.wrong(
+                "select the instances with SERVICE IP:PORT, or with exactly one of --ip, --zone and --app");
+    }
+
+    /** Makes a call with the selector. */
+    final DrainEffect send(InstanceSelector selector, Supplier<DrainEffect> call) {
+        if (isSelecting()) {
+            warnOfVariables();
+        }
+        try {
+            return call.get();
+        } catch (StatusRuntimeException refusal) {
+            // A server that knows scopes would name the field "selector.scoped".
+            if ((selector.hasScoped() || selector.hasInstance())
+                    && refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+                    && String.valueOf(refusal.getStatus().getDescription()).startsWith("selector:")) {
+                throw selector.hasScoped()
+                        ? serverTooOld()
+                        : new CommandException(
+                                "nothing was changed: this server is too old to do that for one instance. Upgrade it, or use an upgraded member");
+            }
+            throw refusal;
+        }
+    }
+
+    final InstanceSelector selector() {
+        if (Stream.of(ip, zone, app).filter(each -> !each.isEmpty()).count() != 1) {
+            throw invocation.wrong("select the instances with exactly one of --ip, --zone and --app");
+        }
+        InstanceSelector.Builder selector = InstanceSelector.newBuilder();
+        if (isNarrowed()) {
+            ScopedSelector.Builder scoped = ScopedSelector.newBuilder().setScope(scope());
+            return selector.setScoped(
+                            !ip.isEmpty()
+                                    ? scoped.setIp(InstanceArgument.host(ip))
+                                    : !zone.isEmpty() ? scoped.setZone(zone) : scoped.setApp(app))
+                    .build();
+        }
+        return (!ip.isEmpty()
+                        ? selector.setIp(InstanceArgument.host(ip))
+                        : !zone.isEmpty() ? selector.setZone(zone) : selector.setApp(app))
+                .build();
+    }
+
+    final boolean isNarrowed() {
+        return !options(scope()).isEmpty();
+    }
+
+    final DrainScope scope() {
+        String only = typed("--namespace", namespace, ServiceName.DEFAULT_NAMESPACE);
+        return DrainScope.newBuilder()
+                .setNamespace(only.isEmpty() ? ALL : only)
+                .setGroup(typed("--group", group, ServiceName.DEFAULT_GROUP))
+                .setCluster(typed("--cluster", cluster, InstanceKey.DEFAULT_CLUSTER))
+                .build();
+    }
+
+    /** The name to which an option narrows; empty for all. An empty value is the default name, as for one instance. */
+    private String typed(String option, String value, String defaultName) {
+        if (!invocation.has(option) || value.equals(ALL)) {
+            return "";
+        }
+        return value.isEmpty() ? defaultName : value;
+    }
+
+    final void warnOfVariables() {
+        warnOfVariable("--namespace", namespace, "namespaces");
+        warnOfVariable("--group", group, "groups");
+    }
+
+    private void warnOfVariable(String option, String value, String plural) {
+        if (!invocation.has(option) && !value.isEmpty() && !value.equals(ALL)) {
+            invocation.warn(ClientCommands.variable(option) + " has no effect here: the command spans all " + plural
+                    + "; to narrow it, add " + option + ' ' + value);
+        }
+    }
+
+    final CommandException serverTooOld() {
+        return new CommandException("nothing was changed: this server is too old to narrow the command with"
+                + options(scope()) + ". Upgrade it, or use an upgraded member");
+    }
+
+    /** A selector as the commands take it. */
+    static String options(InstanceSelector selector) {
+        if (selector.hasInstance()) {
+            var key = selector.getInstance().getKey();
+            return InstanceArgument.text(
+                    selector.getInstance().getService(),
+                    Table.address(key),
+                    key.getCluster().equals(InstanceKey.DEFAULT_CLUSTER) ? "" : key.getCluster());
+        }
+        ScopedSelector scoped = selector.getScoped();
+        return selector.hasScoped()
+                ? option(scoped.getByCase(), scoped.getIp() + scoped.getZone() + scoped.getApp())
+                        + options(scoped.getScope())
+                : option(selector.getByCase(), selector.getIp() + selector.getZone() + selector.getApp());
+    }
+
+    private static String options(DrainScope scope) {
+        return (scope.getNamespace().equals(ALL) ? "" : " -n " + scope.getNamespace())
+                + (scope.getGroup().isEmpty() ? "" : " -g " + scope.getGroup())
+                + (scope.getCluster().isEmpty() ? "" : " --cluster " + scope.getCluster());
+    }
+
+    private static String option(Enum<?> by, String value) {
+        return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + quoted(value);
+    }
+
+    /** Clients choose the value. Unquoted, a "#" or ";" in it would truncate a pasted command, and "[" begins a pattern. */
+    static String quoted(String value) {
+        return value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
+    }
+
+    final void print(DrainEffect effect, PrintWriter out) {
+        Table table = new Table("SERVICE", "INSTANCES", "HEALTHY", "AFTERWARDS", "CONSUMERS", "NOTE");
+        effect.getServicesList()
+                .forEach(each -> table.row(
+                        ServiceArgument.text(each.getService()),
+                        each.getInstances(),
+                        each.getHealthyBefore(),
+                        each.getHealthyAfter(),
+                        callers(each),
+                        note(each)));
+        print(effect, table, out);
+        if (effect.getMigrating()) {
+            invocation.warn(MIGRATING);
+        }
+        effect.getSimilarList()
+                .forEach(name -> invocation.warn(
+                        Table.printable("not selected: \"" + name + "\", which differs only in case or spaces")));
+        if (isJson() || !isSelecting()) {
+            return;
+        }
+        if (effect.getTotal() > effect.getServicesCount()) {
+            int more = effect.getTotal() - effect.getServicesCount();
+            out.println("and " + more + (more == 1 ? " more service" : " more services"));
+        }
+        DrainScope scope = scope();
+        out.println("Scope: "
+                + (scope.getNamespace().equals(ALL) ? "all namespaces" : "namespace " + scope.getNamespace())
+                + (scope.getGroup().isEmpty() ? ", all groups" : ", group " + scope.getGroup())
+                + (scope.getCluster().isEmpty() ? "" : ", cluster " + scope.getCluster())
+                + '.');
+    }
+
+    private static String callers(ServiceEffect effect) {
+        List<String> callers = new ArrayList<>(effect.getCallersList());
+        if (effect.getPolled()) {
+            callers.add("(polled)");
+        }
+        if (!effect.getCallersProblem().isEmpty()) {
+            callers.add(callers.isEmpty() ? "(not known)" : "(others not known)");
+        }
+        return callers.isEmpty() ? "-" : String.join(",", callers);
+    }
+
+    private static String note(ServiceEffect effect) {
+        return Stream.of(
+                        effect.getProblem().isEmpty() && effect.getBehind() > 0
+                                ? "subscribers without the new list: " + effect.getBehind()
+                                : effect.getProblem(),
+                        switch (effect.getLoss()) {
+                            case LOSS_ALL -> "no healthy instance left";
+                            case LOSS_MORE_THAN_HALF -> "loses more than half";
+                            case LOSS_UNSPECIFIED, UNRECOGNIZED -> "";
+                        },
+                        named("no healthy instance left in cluster ", effect.getEmptiedClustersList()),
+                        effect.getUnhealthyListed() == 0
+                                ? ""
+                                : "protection threshold reached, so consumers get "
+                                        + unhealthy(effect.getUnhealthyListed()),
+                        effect.getFallsBackTo().isEmpty()
+                                ? ""
+                                : "consumers get the instances of namespace " + effect.getFallsBackTo(),
+                        named("inherited by ", effect.getInheritedByList()),
+                        named(IGNORING, effect.getIgnoringEmptyListList()))
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String unhealthy(int count) {
+        return count + (count == 1 ? " unhealthy instance" : " unhealthy instances");
+    }
+
+    private static String named(String text, List<String> names) {
+        return names.isEmpty() ? "" : text + String.join(",", names);
+    }
+}

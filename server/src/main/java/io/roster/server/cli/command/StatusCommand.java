@@ -1,0 +1,78 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command;
+
+import io.roster.proto.v1.GetServerRequest;
+import io.roster.proto.v1.ListMembersRequest;
+import io.roster.proto.v1.ListMembersResponse;
+import io.roster.proto.v1.ServerSummary;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Table;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** The command {@code status}. */
+@Command(description = "Shows the server status, with totals and problems of the whole cluster.")
+final class StatusCommand extends ServerCommand {
+
+    @Override
+    protected void run(Connection server, PrintWriter out) {
+        ServerSummary all = server.operator()
+                .getServer(GetServerRequest.newBuilder()
+                        .setAllServers(true)
+                        .setProblemReport(true)
+                        .build());
+        ListMembersResponse members = server.operator().listMembers(ListMembersRequest.getDefaultInstance());
+        long unhealthy = all.getListedInstances() - all.getHealthyInstances();
+        Table table = new Table(
+                "Server",
+                server.address().hostPort() + ", Roster " + all.getVersion() + ", running for "
+                        + Table.duration(all.getUptimeMs()));
+        table.row(
+                "Cluster",
+                members.getMembersCount() == 0
+                        ? "none (standalone)"
+                        : all.getServers() + " of " + members.getMembersCount() + " servers respond");
+        table.row("Raft log", MembersCommand.text(members.getDurableLog()));
+        table.row("Services", all.getServices());
+        table.row(
+                "Instances",
+                all.getHealthyInstances() + " healthy"
+                        + (unhealthy == 0
+                                ? ""
+                                : ", " + unhealthy + " unhealthy (list them with roster search --problems)"));
+        table.row("Clients", all.getClients() + " with " + Table.count(all.getSubscriptions(), "subscription"));
+        if (all.getConfirmedDeregistrations() + all.getUnconfirmedDeregistrations() > 0) {
+            table.row(
+                    "Deregistrations",
+                    all.getConfirmedDeregistrations() + " confirmed by all subscribers, "
+                            + all.getUnconfirmedDeregistrations() + " not confirmed");
+        }
+        if (all.getSupersededStreams() + all.getExpiredStreams() > 0) {
+            table.row(
+                    "Outdated logins",
+                    Table.count(all.getSupersededStreams(), "stream")
+                            + " with a former password or key (close with roster user revoke), "
+                            + all.getExpiredStreams() + " with an expired login");
+        }
+        if (all.getHeldRemovals() > 0) {
+            table.row("Suspended evictions", all.getHeldRemovals() + " (list them with roster held)");
+        }
+        if (all.getPlainTextClientsCount() > 0) {
+            table.row("Clients without TLS", String.join(", ", all.getPlainTextClientsList()));
+        }
+        StatusProblems.addTo(table, all, members);
+        print(all, table, out);
+        invocation.warnIfIncomplete(all.getProblem());
+        List<String> older = all.hasProblemReport()
+                ? all.getProblemReport().getOlderMembersList()
+                : List.of(server.address().hostPort());
+        if (!older.isEmpty()) {
+            invocation.warn(
+                    "problems may be missing, because these servers run an older release that does not report them: "
+                            + String.join(", ", older));
+        }
+    }
+}

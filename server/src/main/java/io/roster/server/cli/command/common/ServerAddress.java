@@ -1,0 +1,151 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.common;
+
+import ch.qos.logback.classic.Level;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.roster.server.cli.logging.Logging;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.security.files.SettingFiles;
+import io.roster.server.security.tls.ClientCertificate;
+import io.roster.server.text.Endpoint;
+import io.roster.server.text.Text;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a command finds a server.
+ *
+ * @param hostPort the main port or the gRPC port
+ * @param path the sub-path behind a proxy, such as {@code /registry}; else empty
+ * @param trust null for plain text
+ * @param keys what the command presents if the server asks for a certificate
+ */
+public record ServerAddress(
+        String hostPort, String path, @Nullable TrustManagerFactory trust, ClientKeys keys) {
+
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of("", 8848, "dns", 8848, "http", 8848, "https", 443);
+
+    private static final int MAX_CA_BYTES = 16 << 20;
+
+    private static final String NACOS_PATH = "/nacos";
+
+    /** A sub-path, and then the page of the console that people copy with the address. */
+    private static final Pattern PATH = Pattern.compile("([\\w.~%/-]*?)(?:/ui)?(?:/index\\.html)?/*(?:#.*)?");
+
+    /** Reads an address as people write it. */
+    static ServerAddress of(String text, boolean isEncrypted, @Nullable InputFile authorities) {
+        Endpoint typed = Endpoint.parse(text);
+        Integer defaultPort = typed == null ? null : DEFAULT_PORTS.get(typed.scheme());
+        Matcher path = PATH.matcher(typed == null ? "" : typed.path());
+        if (typed == null || defaultPort == null || !typed.host().matches("[\\w:.%-]+") || !path.matches()) {
+            // More than a host, a port and a path may include a password.
+            String shown = text.matches("[^@?#;=]*") ? text : "an address with a user or parameters";
+            throw new CommandException(
+                    "--server: " + shown + " (expected: HOST:PORT or a URL, such as http://127.0.0.1:8848)");
+        }
+        boolean isHttps = typed.scheme().equals("https");
+        return new ServerAddress(
+                Text.address(typed.host(), typed.portOr(defaultPort)),
+                path.group(1),
+                isHttps || isEncrypted || authorities != null ? trust(authorities) : null,
+                new ClientKeys(null));
+    }
+
+    /** The same address for mutual TLS. */
+    ServerAddress presenting(ClientCertificate certificate) {
+        return new ServerAddress(hostPort, path, trust, new ClientKeys(certificate));
+    }
+
+    private static TrustManagerFactory trust(@Nullable InputFile authorities) {
+        try {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(authorities == null ? null : certificates(authorities));
+            return trust;
+        } catch (IOException unreadable) {
+            throw new CommandException("--ca: " + PrivateFiles.problem(unreadable));
+        } catch (GeneralSecurityException unusable) {
+            throw new CommandException("--ca: " + authorities + " cannot be used (expected: certificates in PEM)");
+        }
+    }
+
+    private static KeyStore certificates(InputFile file) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (InputStream pem = new ByteArrayInputStream(SettingFiles.withoutByteOrderMark(file.read(MAX_CA_BYTES)))) {
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                store.setCertificateEntry("ca" + store.size(), each);
+            }
+        }
+        return store;
+    }
+
+    /** A valid address for an error message. It names the port if the user has not. */
+    static String shown(String text) {
+        Endpoint typed = Objects.requireNonNull(Endpoint.parse(text));
+        String scheme = typed.scheme().startsWith("http") ? typed.scheme() + "://" : "";
+        ServerAddress address = of(text, false, null);
+        boolean maySurprise = typed.scheme().equals("http") && typed.port() == Endpoint.NO_PORT;
+        return scheme
+                + address.hostPort
+                + address.path
+                + (maySurprise ? " (the default port; for port 80, write :80)" : "");
+    }
+
+    /** Where the server may be: {@code /nacos} is usually the path of its Nacos API, but a proxy may forward no other. */
+    List<ServerAddress> candidates() {
+        return path.endsWith(NACOS_PATH)
+                ? List.of(new ServerAddress(hostPort, path.substring(0, path.lastIndexOf('/')), trust, keys), this)
+                : List.of(this);
+    }
+
+    HttpChannel overHttp() {
+        if (trust == null) {
+            return new HttpChannel(hostPort + path, null);
+        }
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(new KeyManager[] {keys}, trust.getTrustManagers(), null);
+            return new HttpChannel(hostPort + path, tls.getSocketFactory());
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every JDK has TLS", impossible);
+        }
+    }
+
+    ManagedChannel overGrpc() {
+        Logging.start(Level.ERROR);
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + hostPort)
+                // A stream would otherwise wait forever for a server that has vanished.
+                .keepAliveTime(20, TimeUnit.SECONDS)
+                .keepAliveTimeout(10, TimeUnit.SECONDS)
+                .maxInboundMessageSize(Connection.MAX_RESPONSE_BYTES);
+        try {
+            return (trust == null
+                            ? channel.usePlaintext()
+                            : channel.sslContext(GrpcSslContexts.forClient()
+                                    .trustManager(trust)
+                                    .keyManager(keys)
+                                    .build()))
+                    .build();
+        } catch (IOException | IllegalArgumentException unusable) {
+            throw new CommandException("--server: " + hostPort + " cannot be used (" + unusable.getMessage() + ')');
+        }
+    }
+}

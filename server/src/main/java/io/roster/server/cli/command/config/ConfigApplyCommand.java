@@ -1,0 +1,309 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.AppliedConfig;
+import io.roster.proto.v1.AppliedConfig.Effect;
+import io.roster.proto.v1.ApplyConfigsRequest;
+import io.roster.proto.v1.ApplyConfigsResponse;
+import io.roster.proto.v1.ConfigKey;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.InputFile;
+import io.roster.server.cli.command.common.NamespaceOption;
+import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.config.ConfigDirectory.UsualFile;
+import io.roster.server.config.Steps;
+import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.config.archive.FileFilter;
+import io.roster.server.outcome.RegistryException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code config apply}. */
+@Command(
+        description = "Publishes the changed files of a directory atomically. Changes nothing if one was"
+                + " edited by hand.")
+public final class ConfigApplyCommand extends ServerCommand {
+
+    @Parameters(
+            paramLabel = "DIR",
+            description = "A directory with files named NAME or GROUP/NAME. Its .rosterignore excludes files.")
+    private InputFile source = new InputFile("");
+
+    @Mixin
+    private final NamespaceOption namespace = new NamespaceOption();
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "Put all files in this group. Default: the file's subdirectory, else DEFAULT_GROUP.")
+    private String groupOption = "";
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the differences, and change nothing. Exits with 3 if the directory differs.")
+    private boolean isDryRun;
+
+    @Option(names = "--prune", description = "Delete this owner's configurations that no longer have a file.")
+    private boolean prunes;
+
+    @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            description = "A name for this directory, unique in the namespace. Default: its Git origin and its path in"
+                    + " the repository, else the host and its absolute path.")
+    private @Nullable String owner;
+
+    @Option(
+            names = "--overwrite",
+            description = "Replace or delete manual changes, and publish content that was rolled back.")
+    private boolean overwrites;
+
+    @Option(names = "--take-over", description = "Take over the files' configurations from another owner.")
+    private boolean takesOver;
+
+    @Option(names = "--no-diff", description = "Print no contents, which may include secrets.")
+    private boolean hidesContents;
+
+    @Option(
+            names = {"-m", "--message"},
+            paramLabel = "TEXT",
+            description = "A change message for the history, such as the commit.")
+    private String message = "";
+
+    @Option(names = "--force", description = "Publish even if the syntax is invalid.")
+    private boolean isForced;
+
+    @Option(
+            names = "--rollout",
+            paramLabel = "STEPS",
+            description = "Roll out each changed file that has listeners in these steps, such as 5%%:10m,100%%:10m, one"
+                    + " file after another. Then make the other changes. Exits with 3 if a rollout is rolled back.")
+    private @Nullable String steps;
+
+    @Mixin
+    private final RolloutOptions rollout = new RolloutOptions();
+
+    @Mixin
+    private final WaitOptions waiting = new WaitOptions();
+
+    @Override
+    protected void run(Connection server, PrintWriter out) throws IOException {
+        String checkedSteps = checkedSteps();
+        ConfigDirectory files =
+                ConfigDirectory.read(source.directory(), group(), usual -> appliedBefore(server, usual));
+        files.leftOut().forEach(each -> invocation.warn("skipped " + each));
+        if (files.metadata() != null) {
+            invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
+        }
+        List<String> gaps = CheckoutGaps.of(files);
+        gaps.forEach(invocation::warn);
+        if (prunes && !gaps.isEmpty()) {
+            checkNothingToPrune(server, files, gaps);
+        }
+        ApplyConfigsRequest.Builder request = request(files).setPrune(prunes && gaps.isEmpty());
+        // An older server would ignore the rollouts, so they begin with a dry run.
+        request.setCheckOnly(isDryRun || checkedSteps != null);
+        DeliveryWait wait = waiting.prepare(this, server, request.build());
+        ApplyConfigsResponse result = send(server, request.build());
+        show(result, files, out);
+        if (checkedSteps == null || isDryRun || result.getRejected()) {
+            conclude(result, out);
+            wait.await(AppliedKeys.of(result), AppliedKeys.revision(result), out);
+        } else {
+            out.flush();
+            request.setCheckOnly(false).setWithPreviousContents(false);
+            new ApplyRollouts(this, rollout, checkedSteps, request.build(), out).run(result);
+        }
+    }
+
+    /** Null without rollouts. Malformed steps are an error even if no file needs them yet. */
+    private @Nullable String checkedSteps() {
+        if (rollout.areGiven() && steps == null) {
+            throw invocation.wrong("--exclude, --fail-if and --deadline need --rollout");
+        }
+        rollout.warnOfMissingPlaceholder(invocation);
+        try {
+            return steps == null ? null : Steps.of(steps).text();
+        } catch (RegistryException malformed) {
+            throw new CommandException(malformed.text());
+        }
+    }
+
+    private void show(ApplyConfigsResponse result, ConfigDirectory files, PrintWriter out) {
+        result.getWarningsList().forEach(invocation::warn);
+        Table table = steps == null
+                ? new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM")
+                : new Table("GROUP", "CONFIG", "EFFECT", "ROLLOUT", "PROBLEM");
+        for (AppliedConfig each : result.getConfigsList()) {
+            each.getWarningsList().forEach(warning -> invocation.warn(name(each) + ": " + warning));
+            if (!isForced
+                    && each.getCheckedAs().isEmpty()
+                    && isChange(each)
+                    && each.getEffect() != Effect.EFFECT_DELETE) {
+                invocation.warn(name(each) + ": the syntax was not checked");
+            }
+            ConfigKey key = each.getKey();
+            if (steps == null) {
+                table.row(key.getGroup(), key.getDataId(), Table.words(each.getEffect()), problem(each));
+            } else {
+                table.row(key.getGroup(), key.getDataId(), Table.words(each.getEffect()), rollout(each), problem(each));
+            }
+        }
+        if (!isJson() && !hidesContents) {
+            printDiffs(result, files, out);
+        }
+        print(result, table, out);
+    }
+
+    private static String rollout(AppliedConfig config) {
+        if (config.getNeedsRollout()) {
+            return config.getRunningRollout() == 0 ? "yes" : "running";
+        }
+        return isChange(config) && config.getProblem().isEmpty() ? "no" : "";
+    }
+
+    /** The variable ROSTER_GROUP must not merge the directory's groups. */
+    private String group() {
+        return invocation.has("--group") ? groupOption : "";
+    }
+
+    private String owner() throws IOException {
+        return owner == null ? DirectoryOwner.of(source.directory(), group()) : owner;
+    }
+
+    /** Earlier releases published such files. To skip them now would let them go stale, or prune them. */
+    private Predicate<UsualFile> appliedBefore(Connection server, List<UsualFile> usual) throws IOException {
+        Set<String> owned = new PublishedBefore(server, namespace.name).applied(owner(), usual, takesOver);
+        Predicate<UsualFile> isOwned = file -> owned.contains(file.group() + '/' + file.dataId());
+        usual.stream()
+                .filter(isOwned)
+                .forEach(file -> invocation.warn(file.shown() + " is applied because an earlier apply published it;"
+                        + " to stop that, add it to " + FileFilter.IGNORE_FILE));
+        return isOwned;
+    }
+
+    private void checkNothingToPrune(Connection server, ConfigDirectory files, List<String> gaps) throws IOException {
+        ConfigDirectory.Entry first = files.entries().get(0);
+        Set<String> orphans = new PublishedBefore(server, namespace.name).owned(owner(), first.group(), first.dataId());
+        files.entries().forEach(each -> orphans.remove(each.group() + '/' + each.dataId()));
+        if (!orphans.isEmpty()) {
+            throw new CommandException("nothing was changed: --prune would delete "
+                    + orphans.iterator().next() + (orphans.size() > 1 ? " and " + (orphans.size() - 1) + " more" : "")
+                    + ", but the checkout is incomplete: " + gaps.get(0) + ". If that path has no configurations,"
+                    + " add it to " + FileFilter.IGNORE_FILE);
+        }
+    }
+
+    private ApplyConfigsRequest.Builder request(ConfigDirectory files) throws IOException {
+        ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
+                .setNamespace(namespace.name)
+                .setOwner(owner())
+                .setWithRollouts(steps != null)
+                .setOverwrite(overwrites)
+                .setTakeOver(takesOver)
+                .setForce(isForced)
+                .setWithPreviousContents(!hidesContents)
+                .setMessage(message);
+        files.entries()
+                .forEach(each -> request.addFilesBuilder()
+                        .setGroup(each.group())
+                        .setDataId(each.dataId())
+                        .setContent(each.content()));
+        return request;
+    }
+
+    static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
+        try {
+            ApplyConfigsResponse response = server.configs().apply(request);
+            if (request.getWithRollouts() && !response.getWithRollouts()) {
+                throw new CommandException("the server is too old for --rollout; upgrade it, or use rollout start");
+            }
+            return response;
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                throw new CommandException("the server is too old for config apply; upgrade it, or use config import");
+            }
+            throw failure;
+        }
+    }
+
+    static String name(AppliedConfig config) {
+        return config.getKey().getGroup() + '/' + config.getKey().getDataId();
+    }
+
+    static String problem(AppliedConfig config) {
+        return config.getProblem()
+                + switch (config.getConflict()) {
+                    case CONFLICT_MANUAL_CHANGE -> "; update the directory, or use --overwrite";
+                    case CONFLICT_OTHER_OWNER -> "; use that --owner if this is the same directory, or --take-over";
+                    case CONFLICT_SYNTAX -> "; fix it, or use --force";
+                    case CONFLICT_ROLLED_BACK -> "; fix the file, or use --overwrite";
+                    case CONFLICT_LISTENERS_UNKNOWN -> "; apply again later, or without --rollout";
+                    default -> "";
+                };
+    }
+
+    static boolean isChange(AppliedConfig config) {
+        return List.of(Effect.EFFECT_ADD, Effect.EFFECT_REPLACE, Effect.EFFECT_DELETE)
+                .contains(config.getEffect());
+    }
+
+    private static void printDiffs(ApplyConfigsResponse result, ConfigDirectory files, PrintWriter out) {
+        Map<String, ConfigDirectory.Entry> byName = files.entries().stream()
+                .collect(Collectors.toMap(each -> each.group() + '/' + each.dataId(), each -> each));
+        for (AppliedConfig each : result.getConfigsList()) {
+            // The file of an encrypted configuration may be the secret in plain text.
+            if (!isChange(each) || each.getConflict() == AppliedConfig.Conflict.CONFLICT_ENCRYPTED) {
+                continue;
+            }
+            long revision = each.getPreviousRevision();
+            if (revision != 0 && !each.hasPreviousContent()) {
+                out.println("\\ Too large to show: " + Table.printable(name(each)) + "; use roster config diff");
+                continue;
+            }
+            ConfigDirectory.Entry file = byName.get(name(each));
+            new ContentDiff(
+                            revision == 0 ? "/dev/null" : name(each) + " revision " + revision,
+                            each.getPreviousContent(),
+                            file == null ? "/dev/null" : file.file().toString(),
+                            file == null ? "" : file.content())
+                    .print(out);
+        }
+    }
+
+    private void conclude(ApplyConfigsResponse result, PrintWriter out) {
+        List<AppliedConfig> all = result.getConfigsList();
+        if (result.getRejected()) {
+            // A pipeline may accept "differs" for a pull request, but never a broken file.
+            boolean isBroken =
+                    all.stream().anyMatch(each -> each.getConflict() == AppliedConfig.Conflict.CONFLICT_SYNTAX);
+            throw isDryRun && !isBroken
+                    ? CommandException.found("dry run: an apply would stop at these problems")
+                    : new CommandException("nothing was changed because of these problems");
+        }
+        long changes = all.stream().filter(ConfigApplyCommand::isChange).count();
+        String count = changes + (changes == 1 ? " change" : " changes");
+        if (isDryRun && changes > 0) {
+            throw CommandException.found("dry run: " + count + " to apply");
+        }
+        if (!isJson()) {
+            out.println(
+                    changes == 0 ? "No changes." : "Applied " + count + " as revision " + result.getRevision() + '.');
+        }
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.DeleteConfigRequest;
+import io.roster.proto.v1.DeleteConfigResponse;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.RollbackConfigRequest;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.InputFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code config ...} that publish and remove. */
+public final class ConfigChanges {
+
+    static final String WHY = "A change message for the history.";
+    static final String FORCE = "Publish even if the syntax is invalid or the configuration is encrypted.";
+
+    private ConfigChanges() {}
+
+    @Command(description = "Publishes a configuration. Its syntax is checked first.")
+    public static final class Put extends SingleConfigCommand {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "FILE",
+                description = "The content. Default: standard input.")
+        private InputFile file = InputFile.standardInput();
+
+        @Option(
+                names = "--type",
+                paramLabel = "TYPE",
+                description =
+                        "The format, such as yaml or json. Default: the current format, else the extension of the "
+                                + "name.")
+        private @Nullable String type;
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Option(
+                names = "--if-revision",
+                paramLabel = "NUMBER",
+                description =
+                        "Publish only if this is the current revision; 0: only if the configuration does not exist.")
+        private @Nullable Long ifRevision;
+
+        @Mixin
+        private final WaitOptions waiting = new WaitOptions();
+
+        @Override
+        protected void run(Connection server, PrintWriter out) throws IOException {
+            if (ifRevision != null && ifRevision < 0) {
+                throw invocation.wrong("--if-revision: " + ifRevision + " (expected: 0 or a revision)");
+            }
+            PublishConfigRequest.Builder request =
+                    publication(server, isForced).setContent(file.readText()).setMessage(message);
+            if (type != null) {
+                request.setType(type);
+            }
+            if (ifRevision != null) {
+                request.setExpectedRevision(ifRevision);
+            }
+            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            wait.await(List.of(key()), publish(server, request.build(), out), out);
+        }
+    }
+
+    @Command(
+            description = "Opens a configuration in $VISUAL or $EDITOR and publishes it, unless it was changed in the"
+                    + " meantime.")
+    public static final class Edit extends SingleConfigCommand {
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Option(names = "--force", description = FORCE)
+        private boolean isForced;
+
+        @Override
+        protected void run(Connection server, PrintWriter out) throws IOException {
+            long revision = revision(server);
+            PublishConfigRequest.Builder request = publication(server, isForced);
+            Configuration before = revision == 0 ? Configuration.getDefaultInstance() : get(server, revision);
+            Path draft = Files.writeString(
+                    Files.createTempFile(
+                            "roster-",
+                            '-' + key().getDataId().replaceAll("[^\\w.]", "_").replaceAll(".*(.{64})", "$1")),
+                    before.getContent());
+            boolean isKept = false;
+            try {
+                edit(draft);
+                isKept = true;
+                String content = new InputFile(draft.toString()).readText();
+                if (content.equals(before.getContent())) {
+                    invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message", "--force");
+                    out.println("Nothing has changed.");
+                } else {
+                    publish(
+                            server,
+                            request.setContent(content)
+                                    .setEncryptedDataKey(before.getEncryptedDataKey())
+                                    .setMessage(message)
+                                    .setExpectedRevision(revision)
+                                    .build(),
+                            out);
+                }
+                isKept = false;
+            } finally {
+                if (isKept) {
+                    out.println("Your edit is saved in " + draft);
+                } else {
+                    Files.deleteIfExists(draft);
+                }
+            }
+        }
+
+        private static void edit(Path file) throws IOException {
+            if (startEditor(file).onExit().join().exitValue() != 0) {
+                throw new CommandException("nothing was published, because the editor exited with an error");
+            }
+        }
+
+        private static Process startEditor(Path file) throws IOException {
+            ProcessBuilder shell = new ProcessBuilder().inheritIO();
+            try {
+                return shell.command("sh", "-c", "eval \"${VISUAL:-${EDITOR:-vi}}\" '\"$1\"'", "sh", file.toString())
+                        .start();
+            } catch (IOException noShell) {
+                if (!System.getProperty("os.name", "").startsWith("Windows")) {
+                    throw noShell;
+                }
+                Map<String, String> variables = shell.environment();
+                String editor = variables.getOrDefault("VISUAL", variables.getOrDefault("EDITOR", "notepad"));
+                // Java and cmd would each change the quotes of an argument.
+                variables.put("EDIT_COMMAND", editor + " \"" + file + '"');
+                return shell.command("cmd", "/c", "%EDIT_COMMAND%").start();
+            }
+        }
+    }
+
+    @Command(description = "Restores a deleted configuration with its last content and attributes.")
+    public static final class Undelete extends SingleConfigCommand {
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Override
+        protected void run(Connection server, PrintWriter out) {
+            Configuration last = versions(server).stream()
+                    .filter(each -> !each.getRemoved())
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException("not found: the history has no content of "
+                            + key().getDataId() + "; see roster config list --deleted"));
+            print(
+                    server.configs()
+                            .rollback(RollbackConfigRequest.newBuilder()
+                                    .setKey(key())
+                                    .setToRevision(last.getRevision())
+                                    .setExpectedRevision(0)
+                                    .setMessage(message)
+                                    .build()),
+                    out);
+        }
+    }
+
+    @Command(description = "Deletes a configuration. Its history is kept.")
+    public static final class Delete extends SingleConfigCommand {
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = WHY)
+        private String message = "";
+
+        @Mixin
+        private final WaitOptions waiting = new WaitOptions();
+
+        @Override
+        protected void run(Connection server, PrintWriter out) throws IOException {
+            if (revision(server) == 0) {
+                throw notFound();
+            }
+            DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            DeleteConfigResponse deleted = server.configs()
+                    .delete(DeleteConfigRequest.newBuilder()
+                            .setKey(key())
+                            .setMessage(message)
+                            .build());
+            print(deleted, "Deleted.", out);
+            wait.await(List.of(key()), deleted.getRevision(), out);
+        }
+    }
+}

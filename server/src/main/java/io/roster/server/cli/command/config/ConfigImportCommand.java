@@ -1,0 +1,183 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import com.google.protobuf.ByteString;
+import io.roster.proto.v1.ExistingConfigs;
+import io.roster.proto.v1.ImportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsResponse;
+import io.roster.proto.v1.ImportedConfig;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.InputFile;
+import io.roster.server.cli.command.common.NamespaceOption;
+import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Table;
+import io.roster.server.config.ConfigRules;
+import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.config.archive.FileFilter;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code config import}. */
+@Command(
+        description = "Imports a Roster or Nacos export, a directory or a database dump atomically: all configurations"
+                + " are published, or none.")
+public final class ConfigImportCommand extends ServerCommand {
+    @Parameters(paramLabel = "FILE", description = "A zip file, a directory, or a dump of Nacos's table config_info.")
+    private InputFile file = new InputFile("");
+
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "NAME",
+            description = "Put all configurations in this group. Default: their subdirectory, or their group in a dump,"
+                    + " even if ROSTER_GROUP is set.")
+    private String groupOption = "";
+
+    @Option(
+            names = "--source-namespace",
+            paramLabel = "ID",
+            description =
+                    "The id or the name of the namespace to take from a dump." + " Default: the target namespace.")
+    private String sourceNamespace = "";
+
+    @Option(
+            names = "--existing",
+            paramLabel = "RULE",
+            // Fixed text: scripts pass this value of the option.
+            description = "How to handle existing configurations with different content: refuse (default), skip or "
+                    + "replace.")
+    private String existing = "refuse";
+
+    @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--force",
+            description = "Publish even if the syntax is invalid, and leave out the entries that cannot be stored.")
+    private boolean isForced;
+
+    @Override
+    protected void run(Connection server, PrintWriter out) throws IOException {
+        if (!List.of("refuse", "skip", "replace").contains(existing)) {
+            // Fixed text: scripts pass this value of the option.
+            throw new CommandException("--existing: " + existing + " (expected: refuse, skip or replace)");
+        }
+        // The variable must not merge the groups of an export.
+        String group = invocation.has("--group") ? groupOption : "";
+        ImportConfigsRequest.Builder request = ImportConfigsRequest.newBuilder()
+                .setNamespace(namespace.name)
+                .setGroup(group)
+                .setSourceNamespace(sourceNamespace)
+                .setExisting(ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))
+                .setCheckOnly(isDryRun)
+                .setStrict(true)
+                .setListUnusable(true)
+                .setForce(isForced);
+        List<String> leftOut = new ArrayList<>();
+        if (file.isDirectory()) {
+            // The attributes of an unpacked export name its original groups, so the server changes those.
+            boolean isExport = Files.exists(file.directory().resolve(ConfigArchive.METADATA));
+            // Earlier releases imported files such as LICENSE. To skip them now would let them go stale.
+            ConfigDirectory directory = isExport
+                    ? ConfigDirectory.read(file.directory(), "", ConfigDirectory.Choice.ALL)
+                    : ConfigDirectory.read(
+                            file.directory(), group, usual -> new PublishedBefore(server, namespace.name)::exists);
+            // A dump has groups of its own, too.
+            request.setArchive(zip(directory)).setGroup(isExport || hasDump(directory) ? group : "");
+            directory.leftOut().forEach(each -> leftOut.add(each.toString()));
+        } else {
+            request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
+        }
+        report(send(server, request.build()).toBuilder().addAllLeftOut(leftOut).build(), out);
+    }
+
+    private static boolean hasDump(ConfigDirectory directory) {
+        return directory.uncheckedEntries().stream()
+                .anyMatch(
+                        each -> ConfigArchive.isDump(each.dataId(), each.bytes().toByteArray()));
+    }
+
+    private static ByteString zip(ConfigDirectory directory) throws IOException {
+        ByteString.Output archive = ByteString.newOutput();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            for (ConfigDirectory.Entry entry : directory.uncheckedEntries()) {
+                zip.putNextEntry(new ZipEntry(entry.group() + '/' + entry.dataId()));
+                entry.bytes().writeTo(zip);
+            }
+            ByteString metadata = directory.metadata();
+            if (metadata != null) {
+                zip.putNextEntry(new ZipEntry(ConfigArchive.METADATA));
+                metadata.writeTo(zip);
+            } else if (directory.uncheckedEntries().stream().anyMatch(ConfigImportCommand::isSkippedByDefault)) {
+                // The files are chosen already, so the server must skip none.
+                zip.putNextEntry(new ZipEntry(FileFilter.IGNORE_FILE));
+                zip.write("!*".getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return archive.toByteString();
+    }
+
+    private static boolean isSkippedByDefault(ConfigDirectory.Entry entry) {
+        return new FileFilter("").of(entry.group() + '/' + entry.dataId(), false) != FileFilter.Verdict.CONFIGURATION;
+    }
+
+    /** An older server would ignore the new fields and import into other groups, so a dry run comes first. */
+    private static ImportConfigsResponse send(Connection server, ImportConfigsRequest request) {
+        if (request.getGroup().isEmpty() && request.getSourceNamespace().isEmpty()) {
+            return server.configs().import_(request);
+        }
+        ImportConfigsResponse preview =
+                server.configs().import_(request.toBuilder().setCheckOnly(true).build());
+        if (isFromOlderServer(preview)) {
+            throw new CommandException(
+                    "nothing was imported: the server is too old for --group and --source-namespace; upgrade it");
+        }
+        return request.getCheckOnly() ? preview : server.configs().import_(request);
+    }
+
+    private static boolean isFromOlderServer(ImportConfigsResponse response) {
+        return response.getConfigsList().stream().noneMatch(ImportedConfig::hasCheck);
+    }
+
+    private void report(ImportConfigsResponse result, PrintWriter out) {
+        result.getWarningsList().forEach(invocation::warn);
+        if (isFromOlderServer(result) && !isForced) {
+            invocation.warn(SingleConfigCommand.OLDER_CHECK);
+        }
+        Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
+        for (ImportedConfig each : result.getConfigsList()) {
+            String name = each.getKey().getGroup() + '/' + each.getKey().getDataId();
+            each.getCheck().getWarningsList().forEach(warning -> invocation.warn(name + ": " + warning));
+            if (each.hasCheck() && each.getCheck().getCheckedAs().isEmpty() && !isForced) {
+                invocation.warn(name + ": the syntax was not checked");
+            }
+            String effect = each.getProblem().isEmpty() ? Table.words(each.getEffect()) : "rejected";
+            table.row(each.getKey().getGroup(), each.getKey().getDataId(), effect, each.getProblem());
+        }
+        result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
+        print(result, table, out);
+        if (result.getConfigsList().stream().anyMatch(each -> !each.getProblem().isEmpty())) {
+            throw new CommandException(
+                    "nothing was imported, because some entries were rejected. Fix them, or use --force");
+        }
+        if (result.getRefused()) {
+            throw new CommandException("nothing was imported, because some configurations exist already with different"
+                    + " content. Use --existing skip or --existing replace");
+        }
+    }
+}

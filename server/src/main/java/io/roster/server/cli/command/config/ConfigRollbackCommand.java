@@ -1,0 +1,101 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.PublishConfigResponse;
+import io.roster.proto.v1.RollbackConfigRequest;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code config rollback}. */
+@Command(description = "Rolls a configuration back to its previous content, or to a given revision.")
+public final class ConfigRollbackCommand extends SingleConfigCommand {
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "REVISION",
+            description = "A revision from roster config history. Default: the latest stable version with different"
+                    + " content, so a second rollback undoes the first.")
+    private @Nullable Long revision;
+
+    @Option(
+            names = {"-m", "--message"},
+            paramLabel = "TEXT",
+            description = ConfigChanges.WHY)
+    private String message = "";
+
+    @Mixin
+    private final WaitOptions waiting = new WaitOptions();
+
+    @Override
+    protected void run(Connection server, PrintWriter out) throws IOException {
+        RollbackConfigRequest request = revision == null
+                ? toPrevious(ConfigVersions.read(server, key()))
+                : RollbackConfigRequest.newBuilder()
+                        .setKey(key())
+                        .setToRevision(revision)
+                        .setMessage(message)
+                        .build();
+        DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+        PublishConfigResponse published = server.configs().rollback(request);
+        print(
+                published,
+                "Rolled back to revision " + request.getToRevision() + ". Published as revision "
+                        + published.getRevision() + '.',
+                out);
+        wait.await(List.of(key()), published.getRevision(), out);
+    }
+
+    /** The server rejects the request if somebody publishes after these versions were read. */
+    private RollbackConfigRequest toPrevious(ConfigVersions versions) {
+        String name = DeliveryText.name(key());
+        if (versions.isRollingOut()) {
+            throw new CommandException("nothing was rolled back, because a rollout is running. To return its listeners"
+                    + " to the stable version, run: roster rollout abort " + name);
+        }
+        Configuration previous = versions.previous().orElseThrow(() -> noPrevious(versions));
+        if (versions.isInherited()) {
+            invocation.warn(
+                    "the last change deleted it, so this restores it. It then no longer inherits changes from namespace "
+                            + versions.ancestor());
+        } else if (versions.stable().getRevision() == 0) {
+            invocation.warn("the last change deleted it, so this restores it");
+        }
+        versions.grayNames()
+                .forEach(gray -> invocation.warn("the gray version " + gray + " stays, and its clients keep it"));
+        return RollbackConfigRequest.newBuilder()
+                .setKey(key())
+                .setToRevision(previous.getRevision())
+                .setExpectedRevision(versions.own().getRevision())
+                .setMessage(message.isEmpty() ? "rolled back to revision " + previous.getRevision() : message)
+                .build();
+    }
+
+    private CommandException noPrevious(ConfigVersions versions) {
+        String name = key().getDataId();
+        if (versions.isInherited()) {
+            return new CommandException("nothing was rolled back, because " + name + " is inherited from namespace "
+                    + versions.ancestor() + ". To roll it back there, use -n " + versions.ancestor());
+        }
+        if (versions.history().getVersionsCount() == 0) {
+            return notFound();
+        }
+        String parent = versions.history().getOverriddenNamespace();
+        return new CommandException("nothing was rolled back, because the history of " + name
+                + " has no earlier stable version with different content"
+                + (parent.isEmpty()
+                        ? ""
+                        : ". To inherit it from namespace " + parent + " again, run: roster config delete "
+                                + DeliveryText.name(key())));
+    }
+}

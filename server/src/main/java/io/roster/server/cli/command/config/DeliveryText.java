@@ -1,0 +1,70 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.roster.proto.v1.ConfigDelivery;
+import io.roster.proto.v1.ConfigKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What listeners have done with a configuration, in words. Stateless. */
+public final class DeliveryText {
+
+    private DeliveryText() {}
+
+    /** A configuration as commands name it: the group and the namespace only if they are not the default ones. */
+    public static String name(ConfigKey key) {
+        return key.getDataId()
+                + (List.of("", "DEFAULT_GROUP").contains(key.getGroup()) ? "" : " -g " + key.getGroup())
+                + (List.of("", "public").contains(key.getNamespace()) ? "" : " -n " + key.getNamespace());
+    }
+
+    public static String listeners(int count) {
+        return count + (count == 1 ? " listener" : " listeners");
+    }
+
+    /** The listeners that should have the version. */
+    static int recipients(ConfigDelivery summary) {
+        return summary.getApplied()
+                + summary.getNeedsRestart()
+                + summary.getDelivered()
+                + summary.getPending()
+                + summary.getRejected();
+    }
+
+    /** The counts, and then each reason for a rejection. */
+    static List<String> lines(ConfigDelivery summary) {
+        List<String> lines = new ArrayList<>(List.of(name(summary.getKey()) + ": " + counts(summary) + '.'));
+        for (ConfigDelivery.Rejection each : summary.getRejectionsList()) {
+            boolean isInherited = !each.getNamespace().equals(summary.getKey().getNamespace());
+            lines.add("  " + each.getListeners() + " rejected" + (isInherited ? " in " + each.getNamespace() : "")
+                    + ": " + each.getReason());
+        }
+        int unnamed = summary.getRejected()
+                - summary.getRejectionsList().stream()
+                        .mapToInt(ConfigDelivery.Rejection::getListeners)
+                        .sum();
+        if (unnamed > 0) {
+            lines.add("  " + unnamed + " rejected for other reasons, or in namespaces where you may not write");
+        }
+        return lines;
+    }
+
+    private static String counts(ConfigDelivery summary) {
+        List<String> parts = new ArrayList<>();
+        add(parts, summary.getRejected(), "rejected");
+        add(parts, summary.getApplied(), "applied");
+        add(parts, summary.getNeedsRestart(), "waiting for a restart");
+        add(parts, summary.getDelivered(), "delivered without a report");
+        add(parts, summary.getPending(), "pending");
+        int recipients = recipients(summary);
+        return (recipients == 0 ? "no listener gets it" : listeners(recipients) + ": " + String.join(", ", parts))
+                + (summary.getOtherVersion() == 0 ? "" : "; " + summary.getOtherVersion() + " on a gray version");
+    }
+
+    static void add(List<String> parts, int count, String state) {
+        if (count > 0) {
+            parts.add(count + " " + state);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.OutputFile;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file of {@code config get --to}, with the command of {@code --exec}. A followed file keeps only what the command has
+ * accepted, since its application may restart at any time. One thread delivers, and holds this object's lock meanwhile;
+ * any other may {@link #stop} it.
+ */
+final class ReloadedFile {
+
+    /** From SIGTERM to SIGKILL. Docker kills this process after 10 s. */
+    private static final long GRACE_MS = 3_000;
+
+    /** A shell adds the number of the signal that has ended its command. */
+    private static final int EXIT_BY_SIGNAL = 128;
+
+    private static final long SIGNAL_DELAY_MS = 1_000;
+
+    private final OutputFile file;
+    private final String command;
+    private final boolean restores;
+    private final CountDownLatch stopping = new CountDownLatch(1);
+
+    /** Makes sure that no command starts unseen by {@link #stop}, and guards {@link #running}. */
+    private final Object starts = new Object();
+
+    private @Nullable Process running;
+
+    /** Whether the file was created for content that the command has not accepted. */
+    private boolean hasNoAcceptedContent;
+
+    /** @param isRestored whether the file has its previous content again */
+    record Outcome(int exitCode, boolean isRestored) {}
+
+    /** @param restores whether a failed command puts the previous content back */
+    ReloadedFile(OutputFile file, String command, boolean restores) {
+        this.restores = restores;
+        this.file = file;
+        this.command = command;
+    }
+
+    /**
+     * Writes the file and runs the command. If that fails, the previous content may be put back. In a new file, the content
+     * stays: the command may fail only because its application needs the file to start.
+     *
+     * @throws CommandException if it is stopped meanwhile
+     */
+    synchronized Outcome deliver(byte[] content) throws IOException {
+        checkNotStopping();
+        byte[] previous = restores && !hasNoAcceptedContent ? file.presentContent() : null;
+        file.replace(content);
+        int exitCode = -1;
+        try {
+            exitCode = run();
+        } finally {
+            hasNoAcceptedContent = exitCode != 0 && previous == null;
+            if (exitCode != 0 && previous != null) {
+                file.replace(previous);
+            }
+        }
+        return new Outcome(exitCode, exitCode != 0 && previous != null && !Arrays.equals(previous, content));
+    }
+
+    /** Ends a running command with its children, and waits until the file is put back. Nothing is delivered afterwards. */
+    void stop() {
+        Process process;
+        synchronized (starts) {
+            stopping.countDown();
+            process = running;
+        }
+        if (process != null && process.isAlive()) {
+            end(process);
+        }
+        awaitDelivery();
+    }
+
+    private synchronized void awaitDelivery() {
+        // It has ended once its lock is free.
+    }
+
+    private int run() throws IOException {
+        Process process = start();
+        process.getOutputStream().close();
+        int exitCode = process.onExit().join().exitValue();
+        if (exitCode > EXIT_BY_SIGNAL) {
+            // Ctrl-C and systemd signal all processes at once, and the command may end first.
+            var unused = Uninterruptibles.awaitUninterruptibly(stopping, SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS);
+        }
+        if (exitCode != 0) {
+            checkNotStopping();
+        }
+        return exitCode;
+    }
+
+    /** Nothing from the server becomes part of the command. */
+    private Process start() throws IOException {
+        ProcessBuilder shell = System.getProperty("os.name", "").startsWith("Windows")
+                ? new ProcessBuilder("cmd", "/c", command)
+                : new ProcessBuilder("sh", "-c", command);
+        shell.redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT);
+        synchronized (starts) {
+            checkNotStopping();
+            running = shell.start();
+            return running;
+        }
+    }
+
+    /** An interrupted command says nothing about the version, and must not roll a rollout back. */
+    private void checkNotStopping() {
+        if (stopping.getCount() == 0) {
+            throw new CommandException("stopped before the command of --exec had accepted " + file);
+        }
+    }
+
+    private static void end(Process process) {
+        // The shell comes first, or it would start its next command.
+        List<ProcessHandle> all = withChildren(process.toHandle()).toList();
+        all.forEach(ProcessHandle::destroy);
+        CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, GRACE_MS, TimeUnit.MILLISECONDS)
+                .join();
+        all.stream()
+                .filter(ProcessHandle::isAlive)
+                .flatMap(ReloadedFile::withChildren)
+                .toList()
+                .forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static Stream<ProcessHandle> withChildren(ProcessHandle process) {
+        return Stream.concat(Stream.of(process), process.descendants());
+    }
+}

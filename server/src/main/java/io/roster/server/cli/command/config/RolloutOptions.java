@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.ListRolloutsRequest;
+import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.StartRolloutRequest;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.Invocation;
+import io.roster.server.cli.command.common.TimeArgument;
+import io.roster.server.config.Steps;
+import io.roster.server.outcome.RegistryException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of each command that starts rollouts. Each command has its own option for the steps. */
+final class RolloutOptions {
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "CLIENT",
+            description = "A client to leave out, as in rollout exclude. Repeatable.")
+    private List<String> excluded = new ArrayList<>();
+
+    @Option(
+            names = "--fail-if",
+            paramLabel = "QUERY",
+            description =
+                    "Roll back when this PromQL query returns a result. In it, instance=~\"$instances\" selects the"
+                            + " chosen clients. The servers need prometheus-url.")
+    private @Nullable String failIf;
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "TIME",
+            description = "Roll back if a step has not passed after this time. Default: three times the step's time,"
+                    + " and at least 5m.")
+    private @Nullable TimeArgument deadline;
+
+    /** Whether any of them has a value. */
+    boolean areGiven() {
+        return !fields().build().equals(StartRolloutRequest.getDefaultInstance());
+    }
+
+    /** A shell replaces the placeholder between double quotes. The query then matches nothing, and always passes. */
+    void warnOfMissingPlaceholder(Invocation invocation) {
+        if (failIf != null && !failIf.contains("$instances")) {
+            invocation.warn("--fail-if has no $instances, so it does not select the chosen clients;"
+                    + " if the shell has replaced it, put the query in single quotes");
+        }
+    }
+
+    /** An older server would start the rollout without the query and the deadline. */
+    void checkSupported(Connection server, String namespace) {
+        if ((failIf != null || deadline != null) && !supportsCriteria(server, namespace)) {
+            throw new CommandException("the rollout was not started: a server may be too old for --fail-if and"
+                    + " --deadline (see roster members). Upgrade and start all servers");
+        }
+    }
+
+    /** @param steps empty for the default */
+    StartRolloutRequest request(PublishConfigRequest.Builder publish, String steps) {
+        return fields().setPublish(publish).setSteps(canonical(steps)).build();
+    }
+
+    private StartRolloutRequest.Builder fields() {
+        if (failIf != null && failIf.isBlank()) {
+            throw new CommandException("--fail-if is empty (expected: a PromQL query)");
+        }
+        return StartRolloutRequest.newBuilder()
+                .setFailIf(failIf == null ? "" : failIf)
+                .setDeadlineMs(deadline == null ? 0 : deadline.durationMs("--deadline"))
+                .addAllExclusions(
+                        excluded.stream().map(RolloutCommands::exclusion).toList());
+    }
+
+    private static boolean supportsCriteria(Connection server, String namespace) {
+        try {
+            return server.configs()
+                    .listRollouts(ListRolloutsRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .build())
+                    .getSupportsCriteria();
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    /** Older servers read only this form. The server reports malformed steps. */
+    private static String canonical(String steps) {
+        try {
+            return steps.isEmpty() ? steps : Steps.of(steps).text();
+        } catch (RegistryException malformed) {
+            return steps;
+        }
+    }
+}
