@@ -49,7 +49,7 @@ class ArchitectureTest {
             List.of(".durable..", ".storage", ".snapshot"),
             List.of(".transport..", ".security.."),
             List.of(".core..", ".client", ".push", ".health..", ".config.."),
-            List.of(".loop", ".files", ".outcome", ".text", ".work", ".worker"));
+            List.of(".loop", ".files", ".outcome", ".text", ".budget", ".worker"));
 
     /** The methods with which libraries start to parse or expand bytes. */
     private static final Pattern PARSERS = Pattern.compile(String.join(

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import io.roster.server.budget.Work;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Suggestion;
 import io.roster.server.text.Text;
-import io.roster.server.work.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -5,7 +5,7 @@ package io.roster.server.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.work.WorkBudget;
+import io.roster.server.budget.WorkBudget;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ package io.roster.server.fuzz;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.code_intelligence.jazzer.instrumentor.CoverageRecorder;
-import io.roster.server.work.WorkBudget;
+import io.roster.server.budget.WorkBudget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;

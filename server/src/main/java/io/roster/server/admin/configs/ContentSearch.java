@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Substring;
-import io.roster.server.work.Work;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@
 package io.roster.server.admin.configs;
 
 import com.google.common.collect.Iterables;
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
@@ -11,7 +12,6 @@ import io.roster.server.config.secret.SealedValues;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Substring;
-import io.roster.server.work.Work;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Bytes;
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -20,7 +21,6 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.ErrorText;
-import io.roster.server.work.Work;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;

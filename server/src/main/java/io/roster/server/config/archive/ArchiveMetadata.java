@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigSyntax;
 import io.roster.server.config.YamlEvents;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.work.Work;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -6,6 +6,7 @@ import static io.roster.server.config.archive.ConfigArchive.invalid;
 
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigAttribute;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
@@ -15,7 +16,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
-import io.roster.server.work.Work;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ package io.roster.server.config.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive.Item;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.work.Work;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

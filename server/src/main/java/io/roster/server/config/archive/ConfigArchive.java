@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
@@ -10,7 +11,6 @@ import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
-import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

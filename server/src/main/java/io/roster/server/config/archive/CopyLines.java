@@ -3,8 +3,8 @@
 package io.roster.server.config.archive;
 
 import com.google.common.base.Utf8;
+import io.roster.server.budget.Work;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.budget.Work;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
-import io.roster.server.work.Work;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

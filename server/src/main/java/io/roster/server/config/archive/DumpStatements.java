@@ -4,8 +4,8 @@ package io.roster.server.config.archive;
 
 import static io.roster.server.config.archive.DumpRows.TABLE;
 
+import io.roster.server.budget.Work;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.work.Work;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

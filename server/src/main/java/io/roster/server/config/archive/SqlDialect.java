@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.budget.Work;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.work.Work;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.archive;
 
+import io.roster.server.budget.Work;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.NewNames;
@@ -9,7 +10,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
-import io.roster.server.work.Work;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;

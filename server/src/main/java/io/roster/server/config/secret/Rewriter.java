@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
-import io.roster.server.work.Work;
+import io.roster.server.budget.Work;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.Writer;

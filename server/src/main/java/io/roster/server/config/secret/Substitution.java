@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config.secret;
 
+import io.roster.server.budget.Work;
 import io.roster.server.config.secret.Rewriter.Rest;
-import io.roster.server.work.Work;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;

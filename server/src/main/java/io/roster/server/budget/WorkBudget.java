@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.work;
+package io.roster.server.budget;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;

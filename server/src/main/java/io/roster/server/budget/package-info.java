@@ -10,6 +10,6 @@
  * with what bounds it.
  */
 @NullMarked
-package io.roster.server.work;
+package io.roster.server.budget;
 
 import org.jspecify.annotations.NullMarked;

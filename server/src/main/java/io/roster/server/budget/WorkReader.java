@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.work;
+package io.roster.server.budget;
 
 import java.io.IOException;
 import java.io.Reader;
