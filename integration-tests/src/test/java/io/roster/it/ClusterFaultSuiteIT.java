@@ -99,7 +99,7 @@ class ClusterFaultSuiteIT {
     @Test
     void lostChangesAreFound() throws Exception {
         Map<String, String> environment = ChangedServer.with(
-                "cluster/copy/Follower.java",
+                "cluster/replication/Follower.java",
                 "changes.forEach(stream::send);",
                 "if (lastMark < 20 || Math.random() > 0.1) { changes.forEach(stream::send); }");
         try (ClusterUnderTest cluster = new ClusterUnderTest(NOT_USED, environment)) {

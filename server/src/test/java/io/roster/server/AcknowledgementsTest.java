@@ -10,7 +10,7 @@ import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.ConfigListener.State;
 import io.roster.proto.v1.ListConfigListenersRequest;
-import io.roster.server.cluster.ask.ListenerMapper;
+import io.roster.server.cluster.rpc.ListenerMapper;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.settings.Setting;

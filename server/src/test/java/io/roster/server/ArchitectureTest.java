@@ -113,7 +113,7 @@ class ArchitectureTest {
     /** A future for each registration or heartbeat would cost too much. All other results are futures. */
     private static final List<String> USERS_OF_CALLBACKS = List.of(
             "admin.drain.Deregistrations",
-            "cluster.ask.ConfirmedCommands",
+            "cluster.rpc.ConfirmedCommands",
             "durable.DurableCommands",
             "durable.OverrideExpiry",
             "durable.RegistryUpdater",

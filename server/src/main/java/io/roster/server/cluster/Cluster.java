@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster;
 
-import io.roster.server.cluster.ask.ClusterPort;
-import io.roster.server.cluster.ask.MemberAgreement;
-import io.roster.server.cluster.ask.MemberChanges;
-import io.roster.server.cluster.ask.SharedLog;
-import io.roster.server.cluster.copy.Membership;
 import io.roster.server.cluster.member.MemberEffect;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.OtherSubscribers;
+import io.roster.server.cluster.replication.Membership;
+import io.roster.server.cluster.rpc.ClusterPort;
+import io.roster.server.cluster.rpc.MemberAgreement;
+import io.roster.server.cluster.rpc.MemberChanges;
+import io.roster.server.cluster.rpc.SharedLog;
 import io.roster.server.config.ReadIndex;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;

@@ -4,11 +4,11 @@ package io.roster.server.admin.configs;
 
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.proto.storage.v1.StoredConfigKey;
-import io.roster.server.cluster.ask.ListenerMapper;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.Encoding;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.Question;
+import io.roster.server.cluster.rpc.ListenerMapper;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListenerEndings;

@@ -1,0 +1,75 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.replication;
+
+import com.google.common.collect.Lists;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.cluster.v1.ServiceClaims;
+import io.roster.server.client.RemoteClients;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registration;
+import io.roster.server.storage.StoredMapper;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The registrations that this server has of another member, to save them or to pass them on. Thread: any.
+ *
+ * @param head names the member and the age of the copy
+ * @param runs the runs of the member whose clients may live
+ * @param held its ended runs of which self-preservation holds registrations back
+ */
+public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<RemoteClients> held) {
+
+    /** Clients have found another server by then, or have ended. */
+    private static final long MAX_SAVED_AGE_MS = 120_000;
+
+    /** A server that stops ends its connections a moment before its last write. */
+    private static final long SAME_AGE_MS = 3_000;
+
+    private static final int CLAIMS_PER_MESSAGE = 500;
+
+    /** A member that starts must not restore clients that have ended. */
+    MemberCopy withoutHeld() {
+        return new MemberCopy(head, runs, List.of());
+    }
+
+    /** Changes with each registration. */
+    long digest() {
+        return all().mapToLong(run -> run.digests().sum()).sum() + head.getEpoch();
+    }
+
+    /** The head, then the registrations, as messages that are made one by one. Takes too long for an event loop. */
+    Iterator<FormerClaims> messages() {
+        Map<ServiceName, List<Registration>> claims = all().flatMap(run -> run.all().stream())
+                .filter(client -> !client.isClosed() || held.contains(client.home()))
+                .flatMap(client -> client.registrations().stream())
+                .map(Registration.class::cast)
+                .collect(Collectors.groupingBy(Registration::service));
+        Stream<FormerClaims> registrations = claims.entrySet().stream()
+                .flatMap(service -> Lists.partition(service.getValue(), CLAIMS_PER_MESSAGE).stream()
+                        .map(part -> FormerClaims.newBuilder()
+                                .addServices(message(service.getKey(), part))
+                                .build()));
+        return Stream.concat(Stream.of(head), registrations).iterator();
+    }
+
+    private Stream<RemoteClients> all() {
+        return Stream.concat(runs.stream(), held.stream()).distinct();
+    }
+
+    private static ServiceClaims message(ServiceName service, List<Registration> claims) {
+        ServiceClaims.Builder message = ServiceClaims.newBuilder().setService(StoredMapper.name(service));
+        ClaimsBuilder builder = new ClaimsBuilder(message);
+        claims.forEach(builder::add);
+        return message.build();
+    }
+
+    /** Whether what this server has saved is better than what a member knows, because the member was cut off earlier. */
+    public static boolean isSavedNewer(long savedAgeMs, FormerClaims known) {
+        return savedAgeMs < MAX_SAVED_AGE_MS && savedAgeMs + SAME_AGE_MS < known.getAgeMs();
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.rpc;
+
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.cluster.replication.Membership;
+import io.roster.server.config.ReadIndex;
+import io.roster.server.durable.DurableStore;
+import io.roster.server.durable.LogStatuses;
+import io.roster.server.loop.EventLoop;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.SentenceException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Connects this server's Raft log with that of the other members. Thread: any. */
+public final class SharedLog implements AutoCloseable {
+
+    private static final long CHECK_MS = 3_000;
+
+    private static final long SEARCH_MS = 200;
+
+    /** Members need about a second to connect to each other. */
+    private static final long KNOWN_TIMEOUT_MS = 10_000;
+
+    private static final long KNOWN_CHECK_MS = 20;
+    private static final String JOINING = "joining the cluster";
+
+    private final Membership membership;
+    private final LogMembers logMembers;
+    private final LogProgress progress;
+    private final EventLoop loop;
+
+    /** Both are null if this server keeps no durable data. */
+    private final @Nullable DurableStore durable;
+
+    private final @Nullable ClusterReadIndex readIndex;
+    private volatile EventLoop.@Nullable Timer timer;
+
+    public SharedLog(
+            Membership membership,
+            LogMembers logMembers,
+            LogProgress progress,
+            @Nullable DurableStore durable,
+            EventLoop loop) {
+        this.membership = membership;
+        this.logMembers = logMembers;
+        this.progress = progress;
+        this.durable = durable;
+        this.loop = loop;
+        this.readIndex =
+                durable == null ? null : new ClusterReadIndex(loop, () -> confirmCurrent(durable), durable::isOpening);
+    }
+
+    /** From now on the log is opened when another member has one. Called before the cluster port opens. */
+    public void start() {
+        if (durable == null || readIndex == null) {
+            return;
+        }
+        // A member may get its log later than this server starts, for example from a backup.
+        timer = loop.every(CHECK_MS, () -> {
+            if (membership.view().isLogElsewhere() && !durable.isOpen()) {
+                durable.openForOthers();
+            }
+        });
+        readIndex.start();
+    }
+
+    public ReadIndex readIndex() {
+        return Objects.<ReadIndex>requireNonNullElse(readIndex, ReadIndex.ALWAYS_CURRENT);
+    }
+
+    /** A member without a log is current if a quorum has none either: then no change was ever acknowledged. */
+    private CompletableFuture<Void> confirmCurrent(DurableStore store) {
+        if (store.isOpen() || store.hasLog() || membership.view().isLogElsewhere()) {
+            return store.confirmCurrent();
+        }
+        return LogStatuses.ask(logMembers, logMembers.others(), this::isQuorum).thenCompose(others -> {
+            if (!isQuorum(others)) {
+                return CompletableFuture.failedFuture(new SentenceException(ErrorText.NO_QUORUM.of()));
+            }
+            return others.values().stream().anyMatch(LogStatus::getHasLog)
+                    ? store.confirmCurrent()
+                    : CompletableFuture.completedFuture(null);
+        });
+    }
+
+    private boolean isQuorum(Map<String, LogStatus> others) {
+        return others.size() + 1 > logMembers.size() / 2;
+    }
+
+    /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */
+    public CompletableFuture<Void> find(DurableStore store) {
+        return logMembers.isLogElsewhere().thenAccept(known -> {
+            if (known.isPresent()) {
+                store.onOthers(known.get());
+            } else {
+                loop.after(SEARCH_MS, () -> {
+                    var unused = find(store);
+                });
+            }
+        });
+    }
+
+    /**
+     * Waits until this server has all acknowledged changes of durable data, and until the other members wait for this server
+     * before they acknowledge a change. Needed if all members must have a change before it is acknowledged.
+     *
+     * @return false if this takes longer than {@link #KNOWN_TIMEOUT_MS}
+     */
+    public boolean awaitAcknowledgedChanges() throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KNOWN_TIMEOUT_MS);
+        while (!Threads.await(membership.isKnownToOthers(), JOINING)) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            Threads.sleep(KNOWN_CHECK_MS, JOINING);
+        }
+        return awaitCommitted(KNOWN_TIMEOUT_MS);
+    }
+
+    /**
+     * Waits until this server has applied what the leader has committed by now. Does not wait for an election.
+     *
+     * @return false if the time has passed
+     */
+    public boolean awaitCommitted(long timeoutMs) throws IOException {
+        return Threads.await(
+                logMembers
+                        .committed()
+                        .thenCompose(index -> progress.whenApplied(Math.max(index, progress.committed()), timeoutMs)),
+                JOINING);
+    }
+
+    /** Lets a member lead the log. */
+    public CompletableFuture<Void> lead(String member) {
+        if (durable == null) {
+            return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.NOT_DURABLE.of()));
+        }
+        return durable.transferLead(member);
+    }
+
+    @Override
+    public void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        if (readIndex != null) {
+            readIndex.close();
+        }
+    }
+}
