@@ -719,7 +719,7 @@ SPDX-License-Identifier: Apache-2.0
               <includes>
                 <include>io/roster/server/core/**</include>
                 <include>io/roster/server/cluster/**</include>
-                <include>io/roster/server/durable/**</include>
+                <include>io/roster/server/storage/raft/**</include>
                 <include>io/roster/server/migration/journal/**</include>
                 <include>io/roster/server/security/**</include>
               </includes>

@@ -4,7 +4,7 @@ package io.roster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.snapshot.UpgradeSnapshot;
+import io.roster.server.storage.warmstart.UpgradeSnapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

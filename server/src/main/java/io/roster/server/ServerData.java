@@ -4,14 +4,14 @@ package io.roster.server;
 
 import com.google.common.collect.Streams;
 import io.roster.server.config.ConfigStore;
-import io.roster.server.durable.DurableCommands;
-import io.roster.server.durable.DurableStore;
-import io.roster.server.durable.Namespaces;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.outcome.Problem;
 import io.roster.server.security.audit.AuditStore;
 import io.roster.server.settings.ServerConfig;
-import io.roster.server.snapshot.ClockStore;
+import io.roster.server.storage.raft.DurableCommands;
+import io.roster.server.storage.raft.DurableStore;
+import io.roster.server.storage.raft.Namespaces;
+import io.roster.server.storage.warmstart.ClockStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -23,12 +23,12 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
-import io.roster.server.durable.DurableDrains;
-import io.roster.server.durable.DurableLogView;
-import io.roster.server.durable.Namespaces;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.storage.raft.DurableDrains;
+import io.roster.server.storage.raft.DurableLogView;
+import io.roster.server.storage.raft.Namespaces;
 import io.roster.server.worker.Workers;
 import java.util.function.Supplier;
 

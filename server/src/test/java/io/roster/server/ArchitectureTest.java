@@ -46,7 +46,7 @@ class ArchitectureTest {
             List.of(".protocol.."),
             List.of(".admin.."),
             List.of(".cluster.."),
-            List.of(".durable..", ".storage", ".snapshot"),
+            List.of(".storage.."),
             List.of(".transport..", ".security.."),
             List.of(".core..", ".client", ".push", ".health..", ".config.."),
             List.of(".loop", ".files", ".outcome", ".text", ".budget", ".worker"));
@@ -114,9 +114,9 @@ class ArchitectureTest {
     private static final List<String> USERS_OF_CALLBACKS = List.of(
             "admin.drain.Deregistrations",
             "cluster.rpc.ConfirmedCommands",
-            "durable.DurableCommands",
-            "durable.OverrideExpiry",
-            "durable.RegistryUpdater",
+            "storage.raft.DurableCommands",
+            "storage.raft.OverrideExpiry",
+            "storage.raft.RegistryUpdater",
             "protocol.nacos.grpc.NacosResponseWriter",
             "protocol.nacos.grpc.RequestHandlers",
             "protocol.roster.registry.ConnectSession",
@@ -127,11 +127,11 @@ class ArchitectureTest {
 
     /** They rename a file or a directory to keep it. To replace a file, use {@code AtomicFiles}. */
     private static final List<String> CLASSES_THAT_SET_FILES_ASIDE = List.of(
-            "durable.DurableFiles",
-            "durable.UpgradeBackup",
-            "durable.ratis.LogPreparation",
+            "storage.raft.DurableFiles",
+            "storage.raft.UpgradeBackup",
+            "storage.raft.ratis.LogPreparation",
             "migration.writelog.WriteLog",
-            "snapshot.SnapshotFile");
+            "storage.warmstart.SnapshotFile");
 
     /** Not static: it takes about 150 MB, which the other tests in this JVM need afterwards. */
     private final JavaClasses server = new ClassFileImporter()
@@ -232,7 +232,7 @@ class ArchitectureTest {
     void onlyOnePackageUsesRatis() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(ROOT + ".durable.ratis")
+                .resideOutsideOfPackage(ROOT + ".storage.raft.ratis")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
@@ -276,7 +276,7 @@ class ArchitectureTest {
 
     @Test
     void featuresRunTheirWorkInLanes() {
-        assertThat(callers(STARTS_THREADS, ".cli..", ".worker", ".loop", ".durable.."))
+        assertThat(callers(STARTS_THREADS, ".cli..", ".worker", ".loop", ".storage.raft.."))
                 .containsExactlyInAnyOrderElementsOf(OWNERS_OF_THREADS);
     }
 
@@ -284,7 +284,7 @@ class ArchitectureTest {
     void noFeatureUsesTheCommonPool() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + ".cli..", ROOT + ".durable.ratis")
+                .resideOutsideOfPackages(ROOT + ".cli..", ROOT + ".storage.raft.ratis")
                 .should()
                 .callMethodWhere(describe("a method that lacks an executor", ArchitectureTest::usesCommonPool))
                 .check(server);

@@ -4,10 +4,10 @@ package io.roster.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.server.durable.DurableFiles;
-import io.roster.server.durable.ratis.RatisLog;
 import io.roster.server.settings.Setting;
-import io.roster.server.snapshot.UpgradeSnapshot;
+import io.roster.server.storage.raft.DurableFiles;
+import io.roster.server.storage.raft.ratis.RatisLog;
+import io.roster.server.storage.warmstart.UpgradeSnapshot;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

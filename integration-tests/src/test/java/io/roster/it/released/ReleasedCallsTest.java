@@ -5,8 +5,8 @@ package io.roster.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.it.released.ReleasedState.Call;
-import io.roster.server.durable.DurableFiles;
-import io.roster.server.durable.ratis.RatisLog;
+import io.roster.server.storage.raft.DurableFiles;
+import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -31,7 +31,7 @@ import io.roster.proto.v1.OperatorOuterClass;
 import io.roster.proto.v1.RegistryOuterClass;
 import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.WhyRequest;
-import io.roster.server.storage.FormatVersions;
+import io.roster.server.storage.format.FormatVersions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.state.ClaimView;
-import io.roster.server.durable.DurableDrains;
+import io.roster.server.storage.raft.DurableDrains;
 import java.util.Optional;
 
 /** Converts registrations and overrides to messages. Stateless; thread: any. */

@@ -15,7 +15,7 @@ import io.roster.server.config.Delivery;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.Map;

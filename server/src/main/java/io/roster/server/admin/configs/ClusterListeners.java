@@ -13,7 +13,7 @@ import io.roster.server.config.ListeningClients;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.worker.Lane;
 import java.util.List;
 import java.util.Map;

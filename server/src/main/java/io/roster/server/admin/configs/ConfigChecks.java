@@ -15,7 +15,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
-import io.roster.server.storage.AttributeFields;
+import io.roster.server.storage.format.AttributeFields;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.ErrorText;

@@ -10,7 +10,7 @@ import io.roster.proto.v1.GrayRule;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
-import io.roster.server.storage.AttributeFields;
+import io.roster.server.storage.format.AttributeFields;
 
 /** Converts configurations to messages. Stateless; thread: any. */
 public final class ConfigEncoder {

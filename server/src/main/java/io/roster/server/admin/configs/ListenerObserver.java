@@ -15,7 +15,7 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ReadIndex;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;

@@ -10,7 +10,7 @@ import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.worker.Lane;
 import java.util.Collection;
 import java.util.Set;

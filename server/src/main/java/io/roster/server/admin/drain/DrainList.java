@@ -12,7 +12,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
-import io.roster.server.durable.DurableDrains;
+import io.roster.server.storage.raft.DurableDrains;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -8,7 +8,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.config.ListenerIdentity;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Set;

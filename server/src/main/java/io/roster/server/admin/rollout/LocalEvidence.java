@@ -18,7 +18,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.core.state.ServiceHistory;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;

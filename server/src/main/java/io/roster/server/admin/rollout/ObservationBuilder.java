@@ -21,7 +21,7 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;

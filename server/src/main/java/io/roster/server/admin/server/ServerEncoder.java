@@ -7,7 +7,7 @@ import io.roster.proto.v1.Member;
 import io.roster.proto.v1.MemberEffect;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
-import io.roster.server.durable.DurableLogView;
+import io.roster.server.storage.raft.DurableLogView;
 
 /** Builds the answers of the Operator service. Stateless; thread: any. */
 final class ServerEncoder {

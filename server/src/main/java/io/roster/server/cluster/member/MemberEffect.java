@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.member;
 
-import io.roster.server.durable.Voters;
+import io.roster.server.storage.raft.Voters;
 import java.util.List;
 
 /**

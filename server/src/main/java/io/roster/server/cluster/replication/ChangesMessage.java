@@ -9,7 +9,7 @@ import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegistryShard;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

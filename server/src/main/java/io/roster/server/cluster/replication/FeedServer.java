@@ -13,7 +13,7 @@ import io.roster.server.cluster.member.OldRelease;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

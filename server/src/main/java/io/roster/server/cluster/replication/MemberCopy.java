@@ -8,7 +8,7 @@ import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

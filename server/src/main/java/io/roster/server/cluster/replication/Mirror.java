@@ -18,7 +18,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -5,7 +5,7 @@ package io.roster.server.cluster.replication;
 import com.google.common.collect.Iterators;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.storage.RecordFile;
+import io.roster.server.storage.format.RecordFile;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;

@@ -6,7 +6,7 @@ import io.roster.proto.cluster.v1.UnconfirmedServices;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -13,7 +13,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -38,7 +38,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;

@@ -14,7 +14,7 @@ import io.roster.server.cluster.replication.ClaimMapper;
 import io.roster.server.cluster.replication.MemberCopy;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.loop.Threads;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

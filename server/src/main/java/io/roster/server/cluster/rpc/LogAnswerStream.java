@@ -7,7 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
-import io.roster.server.durable.LogPeers;
+import io.roster.server.storage.raft.LogPeers;
 
 /** Answers the calls that another member makes on its {@link LogCallStream}. Thread: any. */
 final class LogAnswerStream implements StreamObserver<LogCall> {

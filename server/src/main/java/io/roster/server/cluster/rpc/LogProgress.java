@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.rpc;
 
-import io.roster.server.durable.DurableLogView;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.storage.raft.DurableLogView;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -24,7 +24,7 @@ import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.push.SubscriptionView;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

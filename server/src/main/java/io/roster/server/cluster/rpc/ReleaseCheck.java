@@ -11,7 +11,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.server.cluster.member.OldRelease;
-import io.roster.server.storage.FormatVersions;
+import io.roster.server.storage.format.FormatVersions;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -22,7 +22,7 @@ import io.roster.server.push.Propagation;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
 import io.roster.server.push.SubscriptionView;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

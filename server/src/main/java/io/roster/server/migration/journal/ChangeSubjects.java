@@ -10,10 +10,10 @@ import io.roster.proto.storage.v1.StoredConfigKey;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.durable.DurableData;
-import io.roster.server.storage.ConfigMapper;
-import io.roster.server.storage.StoredMapper;
-import io.roster.server.storage.TrafficMapper;
+import io.roster.server.storage.format.ConfigMapper;
+import io.roster.server.storage.format.StoredMapper;
+import io.roster.server.storage.format.TrafficMapper;
+import io.roster.server.storage.raft.DurableData;
 import java.util.stream.Stream;
 
 /** Names the configurations, services and namespaces in a {@link ChangeJournal}. Stateless; thread: any. */

@@ -13,7 +13,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceSettings;
-import io.roster.server.durable.DurableData;
+import io.roster.server.storage.raft.DurableData;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

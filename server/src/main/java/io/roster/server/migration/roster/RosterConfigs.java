@@ -24,7 +24,7 @@ import io.roster.server.migration.source.ConfigReader.Version;
 import io.roster.server.migration.source.SourceLoad;
 import io.roster.server.migration.source.SourceReader;
 import io.roster.server.migration.source.SourceWriter;
-import io.roster.server.storage.AttributeFields;
+import io.roster.server.storage.format.AttributeFields;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

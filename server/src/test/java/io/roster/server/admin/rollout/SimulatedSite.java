@@ -22,7 +22,7 @@ import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
 import io.roster.server.core.model.Budget;
-import io.roster.server.storage.ConfigMapper;
+import io.roster.server.storage.format.ConfigMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

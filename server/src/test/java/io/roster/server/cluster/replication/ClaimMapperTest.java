@@ -15,7 +15,7 @@ import io.roster.proto.storage.v1.StoredKey;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.property.Property;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.InstanceText;
-import io.roster.server.storage.StoredMapper;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

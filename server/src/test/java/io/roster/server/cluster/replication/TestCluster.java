@@ -14,7 +14,7 @@ import io.roster.server.cluster.replication.ManualNetwork.Fault;
 import io.roster.server.core.model.Limits;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.security.AccessControl;
-import io.roster.server.snapshot.RestoredNode;
+import io.roster.server.storage.warmstart.RestoredNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -11,7 +11,7 @@ import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.durable.TestDurableData;
+import io.roster.server.storage.raft.TestDurableData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

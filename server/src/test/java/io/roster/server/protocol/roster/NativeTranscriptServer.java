@@ -22,7 +22,7 @@ import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.snapshot.RestoredNode;
+import io.roster.server.storage.warmstart.RestoredNode;
 import io.roster.server.transcript.Commands;
 import io.roster.server.transcript.TranscriptServer;
 import java.util.ArrayList;

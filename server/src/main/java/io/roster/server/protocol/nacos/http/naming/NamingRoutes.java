@@ -19,7 +19,6 @@ import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
-import io.roster.server.durable.DurableDrains;
 import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosRoutes;
@@ -31,6 +30,7 @@ import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Router;
 

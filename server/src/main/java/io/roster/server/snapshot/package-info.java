@@ -1,7 +1,0 @@
-// SPDX-FileCopyrightText: The Roster authors
-// SPDX-License-Identifier: Apache-2.0
-/** Saves the registry to disk and restores it at the next start. */
-@NullMarked
-package io.roster.server.snapshot;
-
-import org.jspecify.annotations.NullMarked;

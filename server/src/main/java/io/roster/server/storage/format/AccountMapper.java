@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.format;
+
+import io.roster.proto.storage.v1.StoredAccount;
+import io.roster.proto.storage.v1.StoredGrant;
+import io.roster.proto.storage.v1.StoredRevocation;
+import io.roster.proto.storage.v1.StoredRole;
+import io.roster.server.security.authentication.Account;
+import io.roster.server.security.authentication.Revocation;
+import io.roster.server.security.authentication.UserRole;
+import io.roster.server.security.principal.Grant;
+import io.roster.server.security.principal.PrincipalView;
+import io.roster.server.security.principal.Role;
+import java.util.List;
+
+/** Converts between accounts and their stored messages, without checks. Stateless; thread: any. */
+public final class AccountMapper {
+
+    private AccountMapper() {}
+
+    public static StoredAccount stored(Account account) {
+        return StoredAccount.newBuilder()
+                .setName(account.name())
+                .setToken(account.kind() == PrincipalView.Kind.TOKEN)
+                .setSecret(account.secret())
+                .addAllGrants(stored(account.grants()))
+                .addAllRoles(account.roles())
+                .setRevision(account.revision())
+                .build();
+    }
+
+    public static Account account(StoredAccount stored) {
+        return new Account(
+                stored.getName(),
+                stored.getToken() ? PrincipalView.Kind.TOKEN : PrincipalView.Kind.USER,
+                stored.getSecret(),
+                grants(stored.getGrantsList()),
+                stored.getRolesList(),
+                stored.getRevision());
+    }
+
+    public static StoredRole stored(UserRole role) {
+        return StoredRole.newBuilder()
+                .setName(role.name())
+                .addAllGrants(stored(role.grants()))
+                .setRevision(role.revision())
+                .build();
+    }
+
+    public static UserRole role(StoredRole stored) {
+        return new UserRole(stored.getName(), grants(stored.getGrantsList()), stored.getRevision());
+    }
+
+    public static StoredRevocation stored(Revocation revocation) {
+        return StoredRevocation.newBuilder()
+                .setName(revocation.name())
+                .setMark(revocation.mark())
+                .setAtMs(revocation.atMs())
+                .build();
+    }
+
+    public static Revocation revocation(StoredRevocation stored) {
+        return new Revocation(stored.getName(), stored.getMark(), stored.getAtMs());
+    }
+
+    private static List<StoredGrant> stored(List<Grant> grants) {
+        return grants.stream()
+                .map(grant -> StoredGrant.newBuilder()
+                        .setRole(grant.role().name())
+                        .setNamespace(grant.namespace())
+                        .setPrefix(grant.prefix())
+                        .setScope(grant.scope().name())
+                        .build())
+                .toList();
+    }
+
+    private static List<Grant> grants(List<StoredGrant> stored) {
+        return stored.stream()
+                .map(grant -> new Grant(
+                        StoredMapper.constant(Role.class, grant.getRole()),
+                        grant.getNamespace(),
+                        StoredMapper.constant(Grant.Scope.class, grant.getScope()),
+                        grant.getPrefix()))
+                .toList();
+    }
+}

@@ -1,0 +1,312 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import io.roster.proto.storage.v1.Record;
+import io.roster.server.client.PrincipalQuota;
+import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.DurableCommand.ConfigureCluster;
+import io.roster.server.core.command.DurableCommand.ConfigureService;
+import io.roster.server.core.command.DurableCommand.DeclareService;
+import io.roster.server.core.command.DurableCommand.EditMetadata;
+import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.DurableCommand.RemoveOverride;
+import io.roster.server.core.command.DurableCommand.RemoveService;
+import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
+import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.command.EphemeralCommand;
+import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSettings;
+import io.roster.server.core.model.TrafficPolicy;
+import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.RegistryShard;
+import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
+import io.roster.server.text.ErrorText;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the commands about durable data to the {@link DurableStore}, and passes all others on to the registry. Limits, and conditions
+ * that depend on ephemeral instances, are checked before a command is written, because the check could have another result when the log
+ * is read again. Thread: any; does not block.
+ */
+public final class DurableCommands {
+
+    private static final String RAISE = "raise --principal-share";
+
+    private final DurableStore store;
+    private final Registry registry;
+    private final PrincipalQuota quota;
+
+    /** @param quota how much all persistent instances may use together */
+    public DurableCommands(DurableStore store, Registry registry, PrincipalQuota quota) {
+        this.store = store;
+        this.registry = registry;
+        this.quota = quota;
+    }
+
+    public DurableDrains drains() {
+        return new DurableDrains(store, registry);
+    }
+
+    /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
+    public <T extends @Nullable Object> void write(RegistryCommand<T> command, Ack<T> ack) {
+        write(command, 0, ack);
+    }
+
+    /** The same for a request with a key; see {@link CommandExecutor}. */
+    public <T extends @Nullable Object> void write(RegistryCommand<T> command, long requestKey, Ack<T> ack) {
+        if (command instanceof EphemeralCommand<T> ephemeral) {
+            registry.apply(ephemeral, ack);
+            return;
+        }
+        DurableCommand<T> durable = (DurableCommand<T>) command;
+        Futures.acknowledge(
+                CompletableFuture.completedFuture(durable).thenCompose(same -> checkAndSubmit(same, requestKey)),
+                outcome -> {
+                    registry.count(durable, outcome.isApplied());
+                    ack.done(outcome);
+                });
+    }
+
+    @SuppressWarnings("unchecked") // T is the type that each command returns.
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> checkAndSubmit(
+            DurableCommand<T> command, long requestKey) {
+        CompletableFuture<?> result;
+        if (command instanceof SetOverride set) {
+            result = convert(set.service(), List.of(set.key()))
+                    .thenCompose(done -> override(withoutMarks(set), requestKey));
+        } else if (command instanceof RemoveOverride remove) {
+            result = convert(remove.service(), List.of(remove.key()))
+                    .thenCompose(done -> store.submit(remove, requestKey));
+        } else if (command instanceof ConfigureService configure) {
+            registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
+            result = store.submit(configure, requestKey);
+        } else if (command instanceof EditMetadata edit) {
+            result = edit(edit, requestKey);
+        } else if (command instanceof ReplaceOverrides replace
+                && !replace.overrides().isEmpty()) {
+            result = change(replace, List.copyOf(replace.overrides().keySet()), requestKey);
+        } else if (command instanceof RegisterPersistentInstances register) {
+            List<Instance> meant = register.instances().stream()
+                    .map(each -> store.services().meant(register.service(), each))
+                    .toList();
+            var checked = new RegisterPersistentInstances(register.service(), meant, register.match());
+            checkRoom(checked);
+            result = store.submit(checked, requestKey);
+        } else if (command instanceof RemoveService remove) {
+            result = remove(remove, requestKey);
+        } else if (command instanceof DeclareService declare) {
+            result = declare(declare, requestKey);
+        } else {
+            checkRoom(command);
+            result = store.submit(command, requestKey);
+        }
+        return (CompletableFuture<Outcome<T>>) result;
+    }
+
+    /** Completes when the overrides of some instances hold no drains in the {@link ReleasedForm} any more. */
+    private CompletableFuture<?> convert(ServiceName service, List<InstanceKey> keys) {
+        if (!hasMarks(service, keys)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return store.submit(DrainCommand.about(DrainCommand.Action.CONVERT, service, keys, null));
+    }
+
+    private boolean hasMarks(ServiceName service, List<InstanceKey> keys) {
+        ServiceData data = store.services().about(service, keys);
+        return keys.stream().anyMatch(key -> !data.marks(key).isEmpty());
+    }
+
+    /** The marks in a request do not count. */
+    private static SetOverride withoutMarks(SetOverride command) {
+        return new SetOverride(
+                command.service(), command.key(), ReleasedForm.withoutMarks(command.patch()), command.condition());
+    }
+
+    private void checkRoom(DurableCommand<?> command) {
+        if (command instanceof ConfigureCluster configure) {
+            registry.checkRoom(
+                    command.service(), 0, MemoryLimits.of(configure.settings().metadata()));
+        }
+    }
+
+    private void checkRoom(RegisterPersistentInstances command) {
+        if (!store.isOnDisk()) {
+            throw RegistryException.precondition(ErrorText.NO_DURABLE_INSTANCES.of());
+        }
+        int added = 0;
+        long bytes = 0;
+        for (Instance instance : command.instances()) {
+            Instance present = store.services().instance(command.service(), instance.key());
+            added += present == null ? 1 : 0;
+            bytes += MemoryLimits.of(instance) - (present == null ? 0 : MemoryLimits.of(present));
+        }
+        // A change that needs no more room is allowed, even if a limit was lowered.
+        if (added > 0 && store.services().instanceCount() + added > quota.registrations()) {
+            throw RegistryException.exhausted("persistent instances", quota.registrations(), RAISE);
+        }
+        if (bytes > 0 && store.services().instanceBytes() + bytes > quota.registrationBytes()) {
+            throw RegistryException.exhausted("bytes of persistent instances", quota.registrationBytes(), RAISE);
+        }
+        registry.checkRoom(command.service(), added, Math.max(0, bytes));
+    }
+
+    /** The service may exist by its ephemeral instances alone. */
+    private CompletableFuture<Outcome<ServiceSettings>> declare(DeclareService command, long requestKey) {
+        registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
+        boolean exists = registry.exists(command.service());
+        if (exists && command.condition() == DeclareService.Condition.NEW) {
+            throw RegistryException.precondition(ErrorText.EXISTS_ALREADY.of(CommonText.SERVICE.of(command.service())));
+        }
+        // Rules that are still stored in the metadata would be replaced with it.
+        Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
+                store.services().about(command.service(), List.of()).settings.declared());
+        rules.putAll(command.rules());
+        return store.submit(
+                new DeclareService(
+                        command.service(),
+                        command.metadata(),
+                        command.selector(),
+                        rules,
+                        command.protectionThreshold(),
+                        exists ? DeclareService.Condition.ALWAYS : command.condition(),
+                        command.expectedRevision()),
+                requestKey);
+    }
+
+    private CompletableFuture<?> remove(RemoveService command, long requestKey) {
+        ServiceName service = command.service();
+        if (registry.hasKind(service, true)
+                || registry.hasKind(service, false)
+                || !store.services().has(service)) {
+            registry.settings(service).checkRevision(command.expectedRevision());
+            return forget(service);
+        }
+        // It has not ended by itself, so a second removal is an error.
+        return store.submit(command, requestKey)
+                .thenCompose(removed -> forget(service).handle((done, failure) -> removed));
+    }
+
+    private CompletableFuture<?> forget(ServiceName service) {
+        return Futures.<@Nullable Void>applied(ack -> registry.forget(service, ack));
+    }
+
+    private CompletableFuture<Outcome<InstanceOverride>> override(SetOverride command, long requestKey) {
+        ServiceName service = command.service();
+        InstanceKey key = command.key();
+        if (store.services().instance(service, key) != null) {
+            // It ends with its instance.
+            return change(
+                    new SetOverride(service, key, command.patch(), SetOverride.Condition.INSTANCE_REGISTERED),
+                    List.of(key),
+                    requestKey);
+        }
+        if (command.condition() != SetOverride.Condition.INSTANCE_REGISTERED) {
+            return change(command, List.of(key), requestKey);
+        }
+        return withInstances(service, registered -> {
+            command.checkAmong(registered);
+            return change(
+                    new SetOverride(service, key, command.patch(), SetOverride.Condition.ALWAYS),
+                    List.of(key),
+                    requestKey);
+        });
+    }
+
+    private CompletableFuture<?> edit(EditMetadata command, long requestKey) {
+        ServiceName service = command.service();
+        return withInstances(service, registered -> {
+            List<InstanceKey> keys = command.among(registered);
+            boolean hasEphemeral =
+                    keys.stream().anyMatch(key -> store.services().instance(service, key) == null);
+            EditMetadata checked =
+                    new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral);
+            return convert(service, keys).thenCompose(done -> change(checked, keys, requestKey));
+        });
+    }
+
+    /** Goes on with the registered instances of a service, on its loop. */
+    private <T> CompletableFuture<T> withInstances(
+            ServiceName service, Function<Set<InstanceKey>, CompletableFuture<T>> next) {
+        RegistryShard shard = registry.shardOf(service);
+        return CompletableFuture.completedFuture(service)
+                .thenComposeAsync(name -> next.apply(Set.copyOf(shard.storedKeys(name))), shard.loop()::run);
+    }
+
+    /** Writes a change of the overrides of some instances if their present values and the limits allow it. */
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> change(
+            DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
+        ServiceData copy = store.services().about(command.service(), keys);
+        int more = keys.size() - copy.overrides.size();
+        long bytes = copy.overrideBytes();
+        var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
+        int most = registry.limits().overrides().count();
+        if (more > 0
+                && store.services().overrideCount() + more
+                        > (long) most * registry.shards().size()) {
+            throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
+        }
+        registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
+        return store.submit(command, requestKey);
+    }
+
+    /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
+    public <T extends @Nullable Object> void restore(DurableCommand<T> command, Ack<T> ack) {
+        if (store.isShared() && command instanceof SetOverride) {
+            ack.done(Outcome.applied(0, null));
+        } else {
+            Futures.acknowledge(store.submit(command, 0), ack);
+        }
+    }
+
+    /** The same for a drain. */
+    public void restore(DrainCommand command, Ack<@Nullable Void> ack) {
+        if (store.isShared()) {
+            ack.done(Outcome.applied(0, null));
+        } else {
+            Futures.acknowledge(store.submit(command), ack);
+        }
+    }
+
+    /** The settings, overrides and drains that belong into the saved state, because no log on disk has them. */
+    public Iterator<Record> unsaved() {
+        return store.isOnDisk() ? Collections.emptyIterator() : store.state().records();
+    }
+
+    /**
+     * From now on, ends the overrides whose instances have been gone for long enough.
+     *
+     * @param knowsAll whether the instances of all servers are known. If not, no time passes: a missing instance may be registered with
+     *     a server that cannot be reached.
+     */
+    public void expireOverrides(long periodMs, BooleanSupplier knowsAll) {
+        for (RegistryShard shard : registry.shards()) {
+            OverrideExpiry expiry = new OverrideExpiry(registry, shard, store);
+            shard.loop().every(periodMs, () -> {
+                if (knowsAll.getAsBoolean()) {
+                    expiry.pass(periodMs);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.RegistryException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes the drains. Thread: any; does not block. */
+public final class DurableDrains {
+
+    /** Each is compared with every instance that registers. */
+    private static final int MAX_HELD = 500;
+
+    private final DurableStore store;
+
+    private final Registry registry;
+
+    /** What operators have set for one instance, which need not be registered. */
+    public record Entry(
+            ServiceName service, InstanceKey key, @Nullable InstanceOverride override, List<Drain> drains) {
+
+        public boolean isEmpty() {
+            return override == null && drains.isEmpty();
+        }
+
+        /** The override as the APIs show it: with the effect of the drains. */
+        public InstanceOverride shown() {
+            return ReleasedForm.override(override, drains);
+        }
+    }
+
+    DurableDrains(DurableStore store, Registry registry) {
+        this.store = store;
+
+        this.registry = registry;
+    }
+
+    /** The revision that a start can expect. When it is returned, the registry shows all drains up to it. */
+    public CompletableFuture<Long> revision() {
+        return store.drainRevision();
+    }
+
+    /** The held drains of hosts, zones and applications. */
+    public List<Drain> held() {
+        return store.services().held();
+    }
+
+    /** The instances of some services that have an override or drains of their own, sorted. */
+    public List<Entry> entries(Predicate<ServiceName> services) {
+        return store.services().overridden().stream()
+                .filter(services)
+                .sorted()
+                .flatMap(service -> {
+                    ServiceData data = store.services().overrides(service);
+                    return data.overriddenKeys().stream()
+                            .sorted()
+                            .map(key -> new Entry(service, key, data.ownOverride(key), data.drainsOf(key)));
+                })
+                .toList();
+    }
+
+    public Entry entry(ServiceName service, InstanceKey key) {
+        ServiceData data = store.services().about(service, List.of(key));
+        return new Entry(service, key, data.ownOverride(key), data.drainsOf(key));
+    }
+
+    /** Starts or ends a drain; completes when every reader of this server sees it. */
+    public CompletableFuture<?> execute(DrainCommand command) {
+        if (command.action() == DrainCommand.Action.START) {
+            checkRoom(command);
+        }
+        return store.submit(command);
+    }
+
+    private void checkRoom(DrainCommand command) {
+        if (command.applyToHeld(held()).size() > Math.max(MAX_HELD, held().size())) {
+            throw RegistryException.exhausted("held drains", MAX_HELD, "undrain some");
+        }
+        long more = command.instances().entrySet().stream()
+                .mapToLong(each -> each.getValue().size()
+                        - store.services()
+                                .about(each.getKey(), each.getValue())
+                                .drains
+                                .size())
+                .sum();
+        int most = registry.limits().overrides().count();
+        if (more > 0
+                && store.services().drainedCount() + more
+                        > (long) most * registry.shards().size()) {
+            throw RegistryException.exhausted("max-overrides", most, "undrain some instances");
+        }
+    }
+}

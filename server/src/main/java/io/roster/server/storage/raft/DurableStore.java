@@ -1,0 +1,472 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.proto.storage.v1.StoredMembers;
+import io.roster.server.client.ClientManager;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigListener;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ContentStore;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.RevisionRanges;
+import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.Namespace;
+import io.roster.server.core.state.Registry;
+import io.roster.server.loop.ServerClock;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.Problem;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.authentication.AccountCommand;
+import io.roster.server.security.authentication.AccountStore;
+import io.roster.server.security.authentication.Accounts;
+import io.roster.server.worker.Workers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made visible
+ * in the registry, and only then acknowledged. The log is opened when it exists at the start, or at the first command; until
+ * then, this class uses neither threads nor files.
+ *
+ * <pre>
+ *   submit -> bytes -> CommandLog (disk) -> decode -> DurableState -> Registry -> the future of submit
+ * </pre>
+ *
+ * <p>Thread: any; {@link #submit} does not block.
+ */
+public final class DurableStore implements Namespaces, AccountStore, ConfigStore, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(DurableStore.class);
+
+    private static final String DIRECTORY = "durable";
+    private static final String CONTENTS = "configs";
+
+    private final Path directory;
+    private final CommandLog.Opener opener;
+    private final boolean isOnDisk;
+    private final HistoryLimits configHistory;
+    private final ServerClock clock;
+
+    private final AtomicLong lastNumber = new AtomicLong();
+
+    private final ReopeningLog commands;
+    private final WaitingCommands waiting;
+    private final ChangeListeners listeners;
+    private final ContentStore contents;
+    private final LogApplier applier;
+    private volatile boolean isShared;
+    private volatile boolean hasStartedEmpty = true;
+
+    private final AtomicReference<Missing> missing = new AtomicReference<>(Missing.NOTHING);
+
+    /** Why this server may lack durable data that others have. {@link #NOTHING} is final once the server has started. */
+    private enum Missing {
+        MAJORITY("waiting for a quorum, because the other members may have durable data that this server lacks"),
+        COPY("waiting to replicate the durable data, which needs a quorum of the members that have it"),
+        NOTHING("");
+
+        private final String text;
+
+        Missing(String text) {
+            this.text = text;
+        }
+    }
+
+    /**
+     * @param data the data directory of the server
+     * @param configHistory the limits of the history of configurations
+     * @param configMemory the limits of their memory
+     * @param opener opens the log
+     * @param reader reads it while it is open, to repair the contents of configurations
+     */
+    public DurableStore(
+            Path data,
+            Registry registry,
+            ClientManager clients,
+            HistoryLimits configHistory,
+            Budget configMemory,
+            CommandLog.Opener opener,
+            DurableFiles.Reader reader,
+            Workers workers) {
+        this(
+                data,
+                new RegistryUpdater(registry, clients),
+                configHistory,
+                configMemory,
+                opener,
+                LoggedContents.storeIn(new ContentStore(data.resolve(CONTENTS), workers), data, reader),
+                true);
+    }
+
+    /** A store for settings and overrides that uses neither threads nor files. */
+    public static DurableStore inMemory(Registry registry, ClientManager clients) {
+        return new DurableStore(
+                Path.of(""),
+                new RegistryUpdater(registry, clients),
+                HistoryLimits.DEFAULT,
+                Budget.unlimited(),
+                (unused, receiver) -> new MemoryLog(receiver),
+                contentsIn(Path.of("")),
+                false);
+    }
+
+    private DurableStore(
+            Path data,
+            RegistryUpdater registry,
+            HistoryLimits configHistory,
+            Budget configMemory,
+            CommandLog.Opener opener,
+            ContentStore contents,
+            boolean isOnDisk) {
+        this.isOnDisk = isOnDisk;
+        this.listeners = new ChangeListeners(registry.registry().inheritance()::use);
+        this.commands = new ReopeningLog(
+                this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
+        this.waiting = new WaitingCommands(commands);
+        this.configHistory = configHistory;
+        this.clock = registry.registry().clock();
+
+        this.directory = data.resolve(DIRECTORY);
+
+        this.opener = opener;
+        this.contents = contents;
+        // Each state has a budget of its own.
+        this.applier = new LogApplier(
+                () -> new DurableState(
+                        contents,
+                        configMemory.unused(),
+                        registry.registry().traffic().zones()),
+                registry,
+                listeners,
+                commands,
+                waiting);
+    }
+
+    /** The directory of the log in a data directory. */
+    public static Path directoryIn(Path data) {
+        return data.resolve(DIRECTORY);
+    }
+
+    /** The contents of configurations in a data directory. */
+    static ContentStore contentsIn(Path data) {
+        return new ContentStore(data.resolve(CONTENTS));
+    }
+
+    boolean isOnDisk() {
+        return isOnDisk;
+    }
+
+    boolean isShared() {
+        return isShared;
+    }
+
+    /** Whether this server has a copy of the log. */
+    public boolean hasLog() {
+        return Files.exists(directory.resolve(CommandLog.ROLE_FILE));
+    }
+
+    /** This server belongs to a cluster. Without a log of its own it knows nothing until {@link #onOthers} is called. */
+    public void share() {
+        isShared = true;
+        missing.set(hasLog() ? Missing.NOTHING : Missing.MAJORITY);
+    }
+
+    /** Another server has a log, or a majority has none. */
+    public void onOthers(boolean haveLog) {
+        missing.compareAndSet(Missing.MAJORITY, haveLog ? Missing.COPY : Missing.NOTHING);
+        if (haveLog) {
+            openForOthers();
+        }
+    }
+
+    /** Whether others have durable data, and this server has no copy yet. */
+    public boolean isCopying() {
+        return missing.get() == Missing.COPY;
+    }
+
+    @Override
+    public void checkPresent() {
+        Missing reason = Objects.requireNonNull(missing.get());
+        if (reason != Missing.NOTHING) {
+            throw RegistryException.unavailable(reason.text).retryAfter(WaitingCommands.RETRY_MS);
+        }
+    }
+
+    /** Opens the log, because another server has one, or needs this one to create it. Returns at once. */
+    public void openForOthers() {
+        var unused = commands.open();
+    }
+
+    /** Whether the log is open. */
+    public boolean isOpen() {
+        return commands.isOpen();
+    }
+
+    /** Begins to restore the data of an earlier run, if there is any. Returns at once. */
+    public void startRestoring() {
+        if (Files.isDirectory(directory)) {
+            var unused = commands.open();
+        } else if (!isShared && Files.isDirectory(directory.resolveSibling(CONTENTS))) {
+            // The server starts all the same: removing the directory is also the way to begin again.
+            log.error(
+                    "{} is missing, so the durable data of earlier runs is gone. Stop the server, and put the directory"
+                            + " back or run roster restore. If this is intended, delete {}",
+                    directory,
+                    directory.resolveSibling(CONTENTS));
+        }
+    }
+
+    /**
+     * Waits until the data of an earlier run is visible. If no server that has it can be reached, it follows later. A server
+     * that {@linkplain #isCopying needs a copy} waits for it, however long that takes.
+     *
+     * @throws IOException if it cannot be used
+     */
+    public void awaitRestored() throws IOException {
+        do {
+            try {
+                if (isCopying()) {
+                    openForOthers();
+                }
+                commands.awaitOpen();
+            } catch (CommandLog.UnreachableException later) {
+                log.warn(
+                        "{}: {}",
+                        isCopying() ? Missing.COPY.text : "starting without durable data",
+                        later.getMessage());
+            }
+        } while (isCopying());
+        hasStartedEmpty = configs().revision() == 0;
+    }
+
+    @Override
+    public boolean hasStartedEmpty() {
+        return hasStartedEmpty;
+    }
+
+    /** Whether this server knows that it gets no changes from a leader. */
+    public boolean mayLag() {
+        if (!isShared) {
+            return false;
+        }
+        DurableLogView view = commands.view();
+        return view.leader().isEmpty() || !view.problem().isEmpty();
+    }
+
+    /** The state of the log. */
+    public DurableLogView view() {
+        DurableLogView view = commands.view();
+        if (isCopying()) {
+            return view.with(Missing.COPY.text, 0);
+        }
+        return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
+    }
+
+    /** What fails in the background. */
+    public Stream<Problem> problems() {
+        return commands.problems();
+    }
+
+    /** See {@link CommandLog#confirmCurrent}. */
+    public CompletableFuture<Void> confirmCurrent() {
+        return commands.confirmCurrent();
+    }
+
+    /** Whether the log is being opened. */
+    public boolean isOpening() {
+        return commands.isOpening();
+    }
+
+    /**
+     * Takes a backup of what this server has now.
+     *
+     * @param isStale whether this member may lack acknowledged writes
+     * @throws RegistryException FAILED_PRECONDITION if there is no durable data
+     */
+    public LiveBackup backUp(boolean isStale) {
+        checkPresent();
+        return applier.backUp(isStale);
+    }
+
+    /** The members of the cluster, as far as this server has applied the log. */
+    public StoredMembers members() {
+        return applier.members();
+    }
+
+    /** See {@link CommandLog#voters}. */
+    public CompletableFuture<Voters> voters() {
+        return commands.open().thenCompose(CommandLog::voters);
+    }
+
+    /** Registers the one listener of the log. Must be called before anything opens the log. */
+    public void listenToLog(LogListener listener) {
+        applier.listen(listener);
+    }
+
+    /** What readers see now. Other data replaces it as {@link LogListener} describes. */
+    public DurableData data() {
+        return state();
+    }
+
+    DurableState state() {
+        return applier.state();
+    }
+
+    CompletableFuture<Long> drainRevision() {
+        return applier.drainRevision();
+    }
+
+    DurableServices services() {
+        return state().services();
+    }
+
+    /**
+     * Lets another server lead the log. The future fails with a RegistryException: FAILED_PRECONDITION if this server has no
+     * log, UNAVAILABLE if the other one cannot lead it now.
+     */
+    public CompletableFuture<Void> transferLead(String server) {
+        if (!isOpen()) {
+            return CompletableFuture.failedFuture(RegistryException.precondition(
+                    "there is no leader yet: the Raft log starts with the first change to durable data"));
+        }
+        return commands.open().thenCompose(open -> open.transferLead(server)).exceptionallyCompose(failure -> {
+            Throwable cause = Futures.cause(failure);
+            return CompletableFuture.failedFuture(RegistryException.unavailable(String.valueOf(cause.getMessage()))
+                    .retryAfter(WaitingCommands.RETRY_MS));
+        });
+    }
+
+    @Override
+    public List<Namespace> all() {
+        return state().namespaces();
+    }
+
+    /**
+     * Writes a command to the log. The future completes when this server has applied it and every reader can see the effect.
+     * It fails with a RegistryException: at once if the command is too long or too many wait. It may complete on an
+     * event loop or on the thread that applies the log, so what follows it must not block.
+     */
+    public CompletableFuture<Outcome<@Nullable Object>> submit(StoredCommand.Builder stored) {
+        long number = lastNumber.incrementAndGet();
+        if (isShared && stored.getRequestKey() == 0) {
+            // A new leader that has started from a snapshot would not recognize an entry that is sent again.
+            stored.setRequestKey(waiting.origin() + number);
+        }
+        try {
+            // A command that cannot be decoded would stop the log, also after a restart.
+            var unused = CommandMapper.change(stored.build());
+        } catch (RuntimeException malformed) {
+            return CompletableFuture.failedFuture(DurableState.asRefusal(malformed));
+        }
+        byte[] command = CommandBytes.entry(stored.setOrigin(waiting.origin()).setNumber(number));
+        int maxBytes = stored.hasService() ? CommandLog.MAX_CHANGE_BYTES : CommandLog.MAX_COMMAND_BYTES;
+        if (command.length > maxBytes) {
+            return CompletableFuture.failedFuture(RegistryException.exhausted(
+                    "command: " + command.length + " bytes (expected: at most " + maxBytes + "; change less at once)"));
+        }
+        return waiting.write(number, command);
+    }
+
+    /** The same for a command about a service; a request key of 0 is none. */
+    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(DurableCommand<T> command, long requestKey) {
+        StoredCommand.Builder stored = CommandMapper.stored(command);
+        boolean changesSettings = stored.hasConfigure() || stored.hasConfigureCluster() || stored.hasDeclare();
+        long revision = configs().revision();
+        return typed(
+                submit(stored.setRevisionBase(changesSettings && RevisionRanges.isRestored(revision) ? revision : 0)
+                        .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
+                        .setRequestKey(requestKey)));
+    }
+
+    /** The same for a command about drains. */
+    CompletableFuture<Outcome<@Nullable Void>> submit(DrainCommand command) {
+        return typed(submit(CommandMapper.stored(command).setAtMs(applier.wallClockMs())));
+    }
+
+    @SuppressWarnings("unchecked") // The decoded command returns the same type as the submitted one.
+    private static <T extends @Nullable Object> CompletableFuture<Outcome<T>> typed(
+            CompletableFuture<Outcome<@Nullable Object>> result) {
+        return (CompletableFuture<Outcome<T>>) (CompletableFuture<?>) result;
+    }
+
+    @Override
+    public CompletableFuture<Void> execute(NamespaceCommand command, long requestKey) {
+        return submit(CommandMapper.stored(command).setRequestKey(requestKey)).thenRun(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> execute(AccountCommand command) {
+        return submit(CommandMapper.stored(command)).thenRun(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<Long> execute(ConfigCommand command, long requestKey) {
+        HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
+        HistoryLimits limits = configs().mayDropDeleted(command) ? aged.keepingDeleted() : aged;
+
+        Budget.Reservation reserved;
+        try {
+            reserved = configs().reserve(command, limits);
+        } catch (RegistryException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        return submit(CommandMapper.stored(command, limits).setRequestKey(requestKey))
+                .whenComplete((outcome, failure) -> reserved.end())
+                .thenApply(Outcome::revision);
+    }
+
+    @Override
+    public ConfigState configs() {
+        return state().configs();
+    }
+
+    @Override
+    public void listen(ConfigListener listener) {
+        listeners.addForConfigs(listener);
+    }
+
+    @Override
+    public Accounts accounts() {
+        return state().accounts();
+    }
+
+    @Override
+    public void onChange(Runnable task) {
+        listeners.addForAccounts(task);
+    }
+
+    private CommandLog openLog() throws IOException {
+        CommandLog opened = applier.open(opener, directory);
+        missing.set(Missing.NOTHING);
+        return opened;
+    }
+
+    /** Closes the log. Commands that still wait are refused. */
+    @Override
+    public void close() throws IOException {
+        try {
+            commands.close();
+        } finally {
+            waiting.refuseAll("the server is stopping");
+            contents.close();
+        }
+    }
+}

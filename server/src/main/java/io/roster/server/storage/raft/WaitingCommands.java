@@ -1,0 +1,164 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
+import io.roster.server.text.SentenceException;
+import io.roster.server.text.Template;
+import java.nio.file.FileSystemException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The commands of this run that have no answer yet. Each of them is applied once, or refused once. Thread: any. */
+final class WaitingCommands {
+
+    /** How long clients should wait before they send a refused command again. */
+    static final long RETRY_MS = 1_000;
+
+    static final String NOT_VISIBLE = "the change was written, but is not visible here yet";
+
+    private static final Logger log = LoggerFactory.getLogger(WaitingCommands.class);
+
+    /** Commands that wait for the disk. Ratis accepts 4,096 and refuses further ones without saying why. */
+    private static final int MAX_WAITING = 4_000;
+
+    /** A command stays in memory even if its caller has left, and with that the budget of requests. */
+    private static final long MAX_WAITING_BYTES = Math.max(
+            CommandLog.MAX_COMMAND_BYTES,
+            Math.min(48L << 20, Runtime.getRuntime().maxMemory() / 12));
+
+    /** How long a change that was written may take to become visible on this server. */
+    private static final long VISIBLE_TIMEOUT_MS = 5_000;
+
+    private final long origin = ThreadLocalRandom.current().nextLong();
+    private final ReopeningLog commands;
+    private final ConcurrentMap<Long, CompletableFuture<Outcome<@Nullable Object>>> all = new ConcurrentHashMap<>();
+
+    /** Commands without an answer of the log, and their size. */
+    private final AtomicInteger pending = new AtomicInteger();
+
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
+    private volatile String problem = "";
+
+    WaitingCommands(ReopeningLog commands) {
+        this.commands = commands;
+    }
+
+    /** Identifies the commands of this run in the log. */
+    long origin() {
+        return origin;
+    }
+
+    /** Why commands cannot be written; empty if they can. */
+    String problem() {
+        return problem;
+    }
+
+    /** How many commands could not be written. */
+    long failed() {
+        return failures.get();
+    }
+
+    /**
+     * Writes a command. It is refused at once if too many wait.
+     *
+     * @param number identifies the command in this run
+     * @return see {@link DurableStore#submit(StoredCommand.Builder)}
+     */
+    CompletableFuture<Outcome<@Nullable Object>> write(long number, byte[] command) {
+        if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
+            return CompletableFuture.failedFuture(RegistryException.exhausted(
+                            "too many changes are waiting for the disk; try again in " + RETRY_MS + " ms")
+                    .retryAfter(RETRY_MS));
+        }
+        CompletableFuture<Outcome<@Nullable Object>> request = new CompletableFuture<>();
+        all.put(number, request);
+        pending.incrementAndGet();
+        pendingBytes.addAndGet(command.length);
+        CompletableFuture<?> unused = commands.append(command).whenComplete((applied, failure) -> {
+            pending.decrementAndGet();
+            pendingBytes.addAndGet(-command.length);
+            if (failure != null) {
+                onFailure(number, Futures.cause(failure));
+                return;
+            }
+            if (!problem.isEmpty()) {
+                log.info("durable data can be written again");
+                problem = "";
+            }
+            if (all.containsKey(number)) {
+                // Another server has written it. This one receives it soon, unless the connection breaks.
+                // Without an executor of its own, each of these tasks might get a new thread.
+                CompletableFuture.delayedExecutor(VISIBLE_TIMEOUT_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> refuse(number, RegistryException.unavailable(NOT_VISIBLE)));
+            }
+        });
+        return request;
+    }
+
+    private void onFailure(long number, Throwable failure) {
+        if (failure instanceof CommandLog.NotUpdatedException) {
+            refuse(number, RegistryException.precondition(String.valueOf(failure.getMessage())));
+            return;
+        }
+        Sentence reason = failure instanceof FileSystemException file
+                ? Sentence.of(PrivateFiles.problem(file))
+                : SentenceException.messageOf(failure);
+        if (problem.isEmpty()) {
+            log.error("durable data cannot be written: {}", reason);
+        }
+        problem = reason.text();
+        failures.incrementAndGet();
+        Template message = failure instanceof CommandLog.UnknownOutcomeException
+                ? ErrorText.WRITE_UNCERTAIN
+                : ErrorText.WRITE_FAILED;
+        refuse(number, RegistryException.unavailable(message.of(reason)).retryAfter(RETRY_MS));
+    }
+
+    /**
+     * The log has applied a command. If a request of this run waits for it, only the outcome can end that from now on.
+     *
+     * @return completes when the request has its outcome
+     */
+    CompletableFuture<?> answer(StoredCommand applied, CompletableFuture<Outcome<@Nullable Object>> outcome) {
+        CompletableFuture<Outcome<@Nullable Object>> request =
+                applied.getOrigin() == origin ? all.remove(applied.getNumber()) : null;
+        if (request == null) {
+            return outcome;
+        }
+        return outcome.thenAccept(result -> {
+            RegistryException refusal = result.refusal();
+            var unused = refusal == null ? request.complete(result) : request.completeExceptionally(refusal);
+        });
+    }
+
+    /** Refuses all commands with UNAVAILABLE. */
+    void refuseAll(String reason) {
+        for (Long number : Set.copyOf(all.keySet())) {
+            refuse(number, RegistryException.unavailable(reason));
+        }
+    }
+
+    private void refuse(long number, RegistryException refusal) {
+        CompletableFuture<?> request = all.remove(number);
+        if (request != null) {
+            request.completeExceptionally(refusal);
+        }
+    }
+}

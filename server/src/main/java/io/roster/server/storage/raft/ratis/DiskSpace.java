@@ -1,0 +1,30 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft.ratis;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The room that the durable log needs. After a failed write the log must be opened again, so it is better not to try. */
+final class DiskSpace {
+    /** For the preallocated part of a new segment, and for the short entries that are on their way. */
+    private static final long SPARE_BYTES = 2L << 20;
+
+    private DiskSpace() {}
+
+    /** Checks that an entry fits. Twice: the content of a configuration is also written to a file of its own. */
+    static void check(Path directory, int entryBytes) throws IOException {
+        long needed = SPARE_BYTES + 2L * entryBytes;
+        // Path has no such method, and FileStore reads the list of all mounted file systems each time.
+        long free = directory.toFile().getUsableSpace();
+        if (free < needed) {
+            throw new IOException(
+                    Files.isDirectory(directory)
+                            ? "the disk of " + directory + " is full: " + free + " bytes are free (expected: at least "
+                                    + needed + ")"
+                            : "the directory " + directory + " is missing: it was deleted or unmounted while"
+                                    + " the server was running");
+        }
+    }
+}

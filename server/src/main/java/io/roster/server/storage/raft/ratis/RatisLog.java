@@ -1,0 +1,493 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft.ratis;
+
+import com.google.common.io.Closeables;
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.files.PrivateFiles;
+import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
+import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DurableFiles;
+import io.roster.server.storage.raft.DurableLogView;
+import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.storage.raft.LogStatuses;
+import io.roster.server.storage.raft.Voters;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.SentenceException;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable log on Apache Ratis. The servers of a cluster form a group; a server alone is a group of one. A command is
+ * committed when a majority of the group has forced it to the disk. Thread: any.
+ */
+public final class RatisLog implements CommandLog {
+
+    private static final Logger log = LoggerFactory.getLogger(RatisLog.class);
+
+    static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("5f0c9cf4-7d0e-4f43-9a55-ca7a10900001"));
+
+    private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
+
+    private static final long OPEN_TIMEOUT_MS = 60_000;
+    private static final long POLL_MS = 2;
+
+    /**
+     * A leader begins to send a copy of the log within this time, also on a busy machine. A copy that has begun goes on for as
+     * long as the leader sends something.
+     */
+    private static final long COPY_TIMEOUT_MS = 15_000;
+
+    /** The next leader must first have all entries. */
+    static final long TRANSFER_TIMEOUT_MS = 3_000;
+
+    /** A member that is further behind its leader does not count as current. */
+    private static final long CATCH_UP_TIMEOUT_MS = 2_000;
+
+    private static final long PROGRESS_MS = 1_000;
+    private static final long CHECK_MS = 300;
+    private static final int CHECKS_PER_QUESTION = 10;
+
+    /** How often the log is compared with those of the others while they may have another one. */
+    private static final long COMPARE_MS = 1_000;
+
+    private final Path directory;
+    private final LogIdentity peers;
+    private final DirectoryUse use;
+    private final RaftServer server;
+    private final LogMachine machine;
+    private final @Nullable CommitMark mark;
+    private final DivisionInfo info;
+    private final LogGroup group;
+    private final Promotion promotion;
+    private final LogHealth health;
+    private final Reconfiguration reconfiguration;
+    private final OtherCopies copies;
+    private final Writes writes;
+
+    /** The number of calls of {@link #check}, which one thread makes. */
+    private int checks;
+
+    /** Answer the other servers. A scheduled pool would wake a second thread for each call. */
+    private final ExecutorService callThreads = Executors.newFixedThreadPool(4, Threads.named("roster-durable-calls"));
+
+    /** Check the other servers; null if there can be none. */
+    private final @Nullable ScheduledExecutorService threads;
+
+    private RatisLog(
+            Path directory,
+            LogIdentity peers,
+            DirectoryUse use,
+            RaftServer server,
+            LogMachine machine,
+            @Nullable CommitMark mark,
+            Applier applier)
+            throws IOException {
+        this.directory = directory;
+        this.peers = peers;
+        this.use = use;
+        this.server = server;
+        this.machine = machine;
+        this.mark = mark;
+        this.info = server.getDivision(GROUP).getInfo();
+        this.group = new LogGroup(peers, server);
+        this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
+        this.health = new LogHealth(info, System::nanoTime);
+        this.reconfiguration = new Reconfiguration(peers, server, group, health);
+        this.threads =
+                peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
+        this.copies = new OtherCopies(peers, directory, machine.digests());
+        this.writes = new Writes(directory, server, group, peers, copies, applier);
+        var unused = machine.failed().thenAccept(writes::fail);
+        machine.requestSnapshotsWith(this::requestSnapshot);
+    }
+
+    /** Ratis ignores a snapshot whose own checksum file is missing or damaged. Other servers compare the checksum. */
+    private static void prepareChecksum(File snapshot, LogPeers peers) throws IOException {
+        if (peers.canGrow() || !hasChecksum(snapshot)) {
+            MD5FileUtil.computeAndSaveMd5ForFile(snapshot);
+        }
+    }
+
+    private static boolean hasChecksum(File snapshot) {
+        try {
+            return MD5FileUtil.readStoredMd5ForFile(snapshot) != null;
+        } catch (IOException damaged) {
+            return false;
+        }
+    }
+
+    /** Opens the log of a server without others; see {@link CommandLog.Opener#open}. */
+    public static RatisLog open(Path directory, Applier applier) throws IOException {
+        return open(directory, applier, LogPeers.NONE);
+    }
+
+    /**
+     * See {@link CommandLog.Opener#open}.
+     *
+     * @param peers the other servers with a copy of the log
+     */
+    public static RatisLog open(Path directory, Applier applier, LogPeers peers) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !Files.exists(directory)) {
+            PrivateFiles.createDirectories(parent);
+            DiskSpace.check(parent, 0);
+        }
+        LogPreparation.setAsideIfDamaged(directory, peers);
+        DirectoryUse use = DirectoryUse.begin(directory);
+        RaftServer server = null;
+        CommitMark mark = null;
+        RatisLog opened = null;
+        try {
+            Path snapshot = new LogFiles(directory).prepare();
+            if (snapshot != null) {
+                prepareChecksum(snapshot.toFile(), peers);
+            }
+            boolean isNew = LogPreparation.createOrJoin(use, peers);
+            mark = peers.canGrow() ? new CommitMark(directory) : null;
+            LogMachine machine = new LogMachine(applier, mark);
+            RaftPeerId self = RaftPeerId.valueOf(use.id());
+            LogIdentity identity = new LogIdentity(peers, use);
+            List<RaftPeer> first = use.isFounder() ? List.of(LogGroup.peer(self, peers.self())) : List.of();
+            server = RaftServer.newBuilder()
+                    .setServerId(self)
+                    .setGroup(RaftGroup.valueOf(GROUP, first))
+                    .setStateMachine(machine)
+                    .setProperties(LogSettings.properties(directory, peers.canGrow(), isNew))
+                    .setParameters(GroupRpc.parameters(identity))
+                    .setOption(RaftStorage.StartupOption.RECOVER)
+                    .build();
+            server.start();
+            boolean canStartAlone =
+                    mark == null || mark.restore(server.getDivision(GROUP).getRaftLog());
+            opened = new RatisLog(directory, identity, use, server, machine, mark, applier);
+            opened.awaitReady(isNew, canStartAlone);
+            opened.watchProgress();
+            // Ratis creates its files for everybody.
+            PrivateFiles.restrictAll(directory);
+            return opened;
+        } catch (IOException | RuntimeException unusable) {
+            peers.answerWith(null);
+            if (opened != null) {
+                opened.close();
+            } else if (server != null) {
+                server.close();
+            }
+            Closeables.close(mark, true);
+            use.close();
+            throw unusable instanceof IOException failure
+                    ? failure
+                    : new IOException(Refusals.text(unusable), unusable);
+        }
+    }
+
+    /**
+     * Waits until all earlier commands have been applied.
+     *
+     * @param isNew whether this server has created the log: then the others must join first, so that no change is on one
+     *     disk only
+     * @param canStartAlone whether it knows which commands are committed
+     */
+    private void awaitReady(boolean isNew, boolean canStartAlone) throws IOException {
+        peers.createIfAlone(group);
+        if (!peers.isKnown()) {
+            // The others refuse a copy that returns without the id.
+            peers.compare(group);
+        }
+        if (threads == null) {
+            awaitLeader();
+        } else {
+            if (isNew) {
+                group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
+            }
+            var election = new CrashElection(server, peers, group, health, callThreads);
+            peers.answerWith(new GroupCalls(
+                    server,
+                    group,
+                    reconfiguration,
+                    machine,
+                    peers,
+                    promotion,
+                    health,
+                    copies,
+                    writes,
+                    election,
+                    new LeaderTransfers(peers, group),
+                    callThreads));
+            var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
+            awaitGroup(canStartAlone);
+            // From now on, only a lost mark is empty.
+            TermIndex applied = machine.getLastAppliedTermIndex();
+            Objects.requireNonNull(mark).advance(applied.getTerm(), applied.getIndex());
+            copies.awaitVersions();
+            unused = threads.scheduleWithFixedDelay(
+                    () -> peers.update(group), COMPARE_MS, COMPARE_MS, TimeUnit.MILLISECONDS);
+        }
+        IOException failure = machine.failure();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** The only member of a group leads it. */
+    private void awaitLeader() throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OPEN_TIMEOUT_MS);
+        while (!info.isLeaderReady()) {
+            IOException failure = machine.failure();
+            if (failure != null) {
+                throw failure;
+            }
+            if (!info.isAlive() || System.nanoTime() > deadline) {
+                throw new IOException(
+                        "the Raft log in " + directory + " could not be opened; the server's log has the error");
+            }
+            Threads.sleep(POLL_MS, "opening the Raft log");
+        }
+    }
+
+    private void awaitGroup(boolean canStartAlone) throws IOException {
+        boolean hadLog = use.hasLog();
+        boolean needsLeader = hadLog && !canStartAlone;
+        if (needsLeader) {
+            log.warn(
+                    "{} or the end of the Raft log is lost; this server starts when there is a quorum",
+                    directory.resolve(CommitMark.FILE));
+        }
+        long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (!group.isCaughtUp()) {
+            if (group.hasLog()) {
+                use.join();
+            } else {
+                group.askToJoin();
+            }
+            boolean isLate = System.nanoTime() - deadline > 0;
+            if (isLate || !group.isShared()) {
+                peers.compare(group);
+                peers.requireSame();
+            }
+            if (isLate && !isCatchingUp() && !(needsLeader && isUsable())) {
+                if (hadLog) {
+                    log.warn("the durable data may be stale: the members that have it do not form a quorum");
+                    return;
+                }
+                throw new UnreachableException("this server could not join the Raft log of the other members");
+            }
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
+        }
+        use.join();
+        // A server that was alone leads its log at once. The others may have another one.
+        while (!group.isShared()) {
+            boolean isComplete = peers.compare(group);
+            peers.requireSame();
+            if (isComplete || System.nanoTime() - deadline > 0) {
+                return;
+            }
+            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
+        }
+    }
+
+    /** Whether a leader sends this server what it misses, however long that takes. */
+    private boolean isCatchingUp() {
+        return machine.failure() == null && info.isAlive() && health.problem().isEmpty();
+    }
+
+    /** Uses the JDK's timer, because a standalone server has no threads for its group. Ends with the log. */
+    private void watchProgress() {
+        if (info.isAlive()) {
+            health.onCommitted(Math.max(group.committed(), info.isLeader() ? -1 : copies.committed()));
+            CompletableFuture.delayedExecutor(PROGRESS_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::watchProgress);
+        }
+    }
+
+    private void check() {
+        if (!isUsable()) {
+            // A call from another member opens the log again.
+            peers.answerWith(null);
+            return;
+        }
+        try {
+            reconfiguration.update();
+            if (checks++ % CHECKS_PER_QUESTION == 0) {
+                copies.ask();
+                Objects.requireNonNull(mark).force();
+            }
+
+            copies.compare(peers::isForeign);
+            takeSnapshotIfLong();
+        } catch (RuntimeException failure) {
+            log.error("the members of the Raft log could not be checked", failure);
+        }
+    }
+
+    /** See {@link DurableFiles.Reader#read}. */
+    public static void read(Path directory, Applier applier, boolean isDamageAccepted) throws IOException {
+        new LogFiles(directory).read(applier, isDamageAccepted);
+    }
+
+    /** See {@link DurableFiles.Lock#take}. */
+    public static Closeable lock(Path directory) throws IOException {
+        return DirectoryUse.begin(directory);
+    }
+
+    @Override
+    public CompletableFuture<Void> append(byte[] command) {
+        takeSnapshotIfLong();
+        return writes.add(command);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Void> tryAppend(byte[] command) {
+        // Requesting a snapshot may wait, so it is left to append.
+        return machine.isLong() ? null : writes.addToNext(command);
+    }
+
+    private void takeSnapshotIfLong() {
+        if (machine.needsSnapshot()) {
+            requestSnapshot();
+        }
+    }
+
+    /** Lets Ratis call {@link LogMachine#takeSnapshot}. */
+    private void requestSnapshot() {
+        var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                ClientId.randomId(), server.getId(), GROUP, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MS, 1));
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLead(String next) {
+        return new LeaderTransfers(peers, group).request(next);
+    }
+
+    /** Tests use it to transfer leadership with a longer timeout. */
+    LogGroup group() {
+        return group;
+    }
+
+    @Override
+    public CompletableFuture<Voters> voters() {
+        return reconfiguration.voters();
+    }
+
+    @Override
+    public DurableLogView view() {
+        return group.view(problem(), health, copies.differing(), machine.bytes(), copies.clusterVersion());
+    }
+
+    private String problem() {
+        IOException failure = machine.failure();
+        if (failure != null) {
+            return String.valueOf(failure.getMessage());
+        }
+        if (!peers.difference().isEmpty() && !group.isShared()) {
+            return peers.difference();
+        }
+        String leader = group.leader();
+        if (leader != null && !leader.equals(peers.self()) && !peers.others().contains(leader)) {
+            return "the Raft leader " + leader + " is not a member of this cluster";
+        }
+        String shortage = info.isLeaderReady() ? group.shortage() : null;
+        return shortage == null ? health.problem() : shortage;
+    }
+
+    @Override
+    public Stream<Problem> problems() {
+        return Stream.concat(
+                Problem.Kind.RAFT_SNAPSHOT.because(machine.snapshotProblem()),
+                Problem.Kind.LOG_NOT_APPLIED.because(whyNotApplied()));
+    }
+
+    private String whyNotApplied() {
+        IOException failure = machine.failure();
+        if (failure != null) {
+            return String.valueOf(failure.getMessage());
+        } else if (!info.isAlive()) {
+            return "the Raft log has stopped; the server's log has the error";
+        } else if (!peers.difference().isEmpty() && !group.isShared()) {
+            return peers.difference();
+        }
+        String silence = health.problem();
+        return silence.isEmpty() ? health.stall() : silence;
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmCurrent() {
+        LogStatus own = group.status(machine.digests());
+        return LogStatuses.ask(peers, group.otherVotersAndMembers(), others -> group.readIndex(own, others) >= 0)
+                .thenCompose(others -> whenApplied(
+                        () -> group.readIndex(own, others),
+                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CATCH_UP_TIMEOUT_MS)));
+    }
+
+    /** The index is asked for again, because the entries on the way may change the voters that must confirm it. */
+    private CompletableFuture<Void> whenApplied(LongSupplier readIndex, long deadlineNs) {
+        long applied = info.getLastAppliedIndex();
+        long index = readIndex.getAsLong();
+        if (index < 0) {
+            return CompletableFuture.failedFuture(new SentenceException(ErrorText.NO_QUORUM.of()));
+        } else if (applied >= index) {
+            return CompletableFuture.completedFuture(null);
+        } else if (System.nanoTime() - deadlineNs > 0) {
+            return CompletableFuture.failedFuture(new SentenceException(ErrorText.BEHIND_LEADER.of()));
+        }
+        return CompletableFuture.completedFuture(readIndex)
+                .thenComposeAsync(
+                        same -> whenApplied(same, deadlineNs),
+                        CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    @Override
+    public boolean isUsable() {
+        return info.isAlive() && machine.failure() == null && !promotion.needsRestart();
+    }
+
+    @Override
+    public void close() throws IOException {
+        group.handOver();
+        peers.answerWith(null);
+        writes.fail(new IOException("the Raft log was closed"));
+        if (threads != null) {
+            threads.shutdownNow();
+        }
+        callThreads.shutdownNow();
+        machine.beginClosing();
+        try {
+            server.close();
+        } finally {
+            machine.awaitSnapshot();
+            PrivateFiles.restrictAll(directory);
+            Closeables.close(mark, true);
+            use.close();
+        }
+    }
+}

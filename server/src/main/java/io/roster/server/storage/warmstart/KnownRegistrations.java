@@ -1,0 +1,124 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.warmstart;
+
+import io.roster.proto.storage.v1.Record;
+import io.roster.proto.storage.v1.StoredClaim;
+import io.roster.proto.storage.v1.StoredClient;
+import io.roster.proto.storage.v1.StoredKey;
+import io.roster.proto.storage.v1.StoredService;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.storage.format.StoredMapper;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Corrects the saved state of a server by what the other servers of its cluster know. Registrations that these do not have any
+ * more are left out; those that the file lacks are added. Used by one thread.
+ */
+final class KnownRegistrations {
+
+    private final Consumer<Record> target;
+
+    /** The ids of the clients by their index in the file. */
+    private final Map<Integer, String> idsInFile = new HashMap<>();
+
+    /** The registrations that were not found in the file yet. */
+    private final Map<ServiceName, Map<Key, Known>> missing = new LinkedHashMap<>();
+
+    private final List<LeftOut> leftOut = new ArrayList<>();
+
+    /** An instance of the file that was not restored. */
+    record LeftOut(ServiceName service, StoredKey instance) {}
+
+    private record Key(String clientId, StoredKey instance) {}
+
+    private record Known(StoredClient client, StoredClaim claim) {}
+
+    /**
+     * @param known clients and services, in the format of the file
+     * @param target receives the corrected records
+     */
+    KnownRegistrations(List<Record> known, Consumer<Record> target) {
+        this.target = target;
+        Map<Integer, StoredClient> clients = new HashMap<>();
+        for (Record record : known) {
+            if (record.hasClient()) {
+                clients.put(record.getClient().getIndex(), record.getClient());
+            } else {
+                StoredService service = record.getService();
+                Map<Key, Known> claims =
+                        missing.computeIfAbsent(StoredMapper.name(service), unused -> new LinkedHashMap<>());
+                for (StoredClaim claim : service.getClaimsList()) {
+                    StoredClient client = clients.get(claim.getClient());
+                    if (client != null) {
+                        claims.put(new Key(client.getClientId(), claim.getKey()), new Known(client, claim));
+                    }
+                }
+            }
+        }
+    }
+
+    /** Corrects a record of the file. */
+    void accept(Record stored) {
+        if (stored.hasClient()) {
+            idsInFile.put(stored.getClient().getIndex(), stored.getClient().getClientId());
+        }
+        target.accept(
+                stored.hasService()
+                        ? Record.newBuilder()
+                                .setService(corrected(stored.getService()))
+                                .build()
+                        : stored);
+    }
+
+    private StoredService corrected(StoredService service) {
+        Map<Key, Known> known = missing.getOrDefault(StoredMapper.name(service), new HashMap<>());
+        StoredService.Builder corrected = service.toBuilder().clearClaims();
+        for (StoredClaim claim : service.getClaimsList()) {
+            Known present = known.remove(new Key(idsInFile.getOrDefault(claim.getClient(), ""), claim.getKey()));
+            if (present == null) {
+                leftOut.add(new LeftOut(StoredMapper.name(service), claim.getKey()));
+            } else {
+                corrected.addClaims(present.claim().toBuilder().setClient(claim.getClient()));
+            }
+        }
+        return corrected.build();
+    }
+
+    /** The instances of the file that were left out because their clients have ended or moved. */
+    List<LeftOut> leftOut() {
+        return leftOut;
+    }
+
+    /** The file was read: passes on the registrations that it lacks. */
+    void finish() {
+        Map<String, Integer> indexes = new HashMap<>();
+        idsInFile.forEach((index, id) -> indexes.put(id, index));
+        int next = idsInFile.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1) + 1;
+        List<Record> services = new ArrayList<>();
+        for (Map.Entry<ServiceName, Map<Key, Known>> service : missing.entrySet()) {
+            StoredService.Builder added = StoredMapper.service(service.getKey());
+            for (Known known : service.getValue().values()) {
+                StoredClient client = known.client();
+                Integer index = indexes.get(client.getClientId());
+                if (index == null) {
+                    index = next++;
+                    indexes.put(client.getClientId(), index);
+                    target.accept(Record.newBuilder()
+                            .setClient(client.toBuilder().setIndex(index))
+                            .build());
+                }
+                added.addClaims(known.claim().toBuilder().setClient(index));
+            }
+            if (added.getClaimsCount() > 0) {
+                services.add(Record.newBuilder().setService(added).build());
+            }
+        }
+        services.forEach(target);
+    }
+}
