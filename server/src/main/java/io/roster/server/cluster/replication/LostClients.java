@@ -4,6 +4,7 @@ package io.roster.server.cluster.replication;
 
 import io.roster.server.cluster.member.Member;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.text.Loggers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends the clients of a member that have not connected again in time after the member was lost or has restarted. Confined to
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LostClients {
 
-    private static final Logger log = LoggerFactory.getLogger(LostClients.class);
+    private static final Logger log = Loggers.of(LostClients.class);
 
     /** While so many registrations move to other members within this time, the remaining clients are probably on their way, too. */
     private static final int MANY = 1_000;

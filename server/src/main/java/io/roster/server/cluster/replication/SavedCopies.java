@@ -6,6 +6,7 @@ import com.google.common.collect.Iterators;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.storage.format.RecordFile;
+import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code registry.others}: the registrations of the other members, for a start without them. The content of each record is a
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SavedCopies implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SavedCopies.class);
+    private static final Logger log = Loggers.of(SavedCopies.class);
 
     private static final long CHECK_MS = 1_000;
 

@@ -27,6 +27,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.Accounts;
+import io.roster.server.text.Loggers;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made visible
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableStore implements Namespaces, AccountStore, ConfigStore, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(DurableStore.class);
+    private static final Logger log = Loggers.of(DurableStore.class);
 
     private static final String DIRECTORY = "durable";
     private static final String CONTENTS = "configs";

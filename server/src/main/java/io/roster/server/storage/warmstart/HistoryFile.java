@@ -13,6 +13,7 @@ import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.StoredMapper;
+import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The recent changes of all services in the data directory, so that operators can look at the time before a restart. Nothing
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HistoryFile {
 
-    private static final Logger log = LoggerFactory.getLogger(HistoryFile.class);
+    private static final Logger log = Loggers.of(HistoryFile.class);
 
     private static final String NAME = "registry.changes";
 

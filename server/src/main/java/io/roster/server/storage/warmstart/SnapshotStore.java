@@ -13,6 +13,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.storage.raft.DurableCommands;
+import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -26,7 +27,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the state of the registry to a file for the next start of the server: soon after a change, and when the
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotStore implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final Logger log = Loggers.of(SnapshotStore.class);
 
     /** The shortest pause between two writes. */
     private static final long MIN_PAUSE_MS = 500;

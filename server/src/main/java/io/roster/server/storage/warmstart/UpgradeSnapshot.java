@@ -5,6 +5,7 @@ package io.roster.server.storage.warmstart;
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.raft.UpgradeBackup;
+import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the registry snapshot as another version has left it, for a downgrade. It can hold overrides and service
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class UpgradeSnapshot {
 
-    private static final Logger log = LoggerFactory.getLogger(UpgradeSnapshot.class);
+    private static final Logger log = Loggers.of(UpgradeSnapshot.class);
 
     private static final String COPY = "registry.before-upgrade";
 

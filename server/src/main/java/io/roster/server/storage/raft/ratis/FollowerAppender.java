@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.UUID;
@@ -22,7 +23,6 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the leader's log to one follower, one call at a time. Unlike Ratis's own appender, it sends a new commit
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FollowerAppender extends LogAppenderBase {
 
-    private static final Logger log = LoggerFactory.getLogger(FollowerAppender.class);
+    private static final Logger log = Loggers.of(FollowerAppender.class);
 
     private static final long RETRY_MS = 25;
 

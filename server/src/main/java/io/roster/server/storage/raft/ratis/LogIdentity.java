@@ -6,6 +6,7 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,7 +17,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Which log this server has. All copies of a log have the same random id, and each call to another member contains it, so that the
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogIdentity implements LogPeers {
 
-    private static final Logger log = LoggerFactory.getLogger(LogIdentity.class);
+    private static final Logger log = Loggers.of(LogIdentity.class);
 
     private final LogPeers peers;
     private final DirectoryUse use;

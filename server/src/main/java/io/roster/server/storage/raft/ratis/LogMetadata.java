@@ -3,6 +3,7 @@
 package io.roster.server.storage.raft.ratis;
 
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The small files that say who has the log: the group, the last vote and the id of this copy. They have no checksums,
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogMetadata {
 
-    private static final Logger log = LoggerFactory.getLogger(LogMetadata.class);
+    private static final Logger log = Loggers.of(LogMetadata.class);
 
     /** A properties file, without its comments and with sorted lines. */
     private static final Pattern VOTE = Pattern.compile("term=(\\d{1,18}) votedFor=(.*)");

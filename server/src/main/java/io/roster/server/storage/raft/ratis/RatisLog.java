@@ -14,6 +14,7 @@ import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.storage.raft.Voters;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Loggers;
 import io.roster.server.text.SentenceException;
 import java.io.Closeable;
 import java.io.File;
@@ -44,7 +45,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable log on Apache Ratis. The servers of a cluster form a group; a server alone is a group of one. A command is
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisLog implements CommandLog {
 
-    private static final Logger log = LoggerFactory.getLogger(RatisLog.class);
+    private static final Logger log = Loggers.of(RatisLog.class);
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("5f0c9cf4-7d0e-4f43-9a55-ca7a10900001"));
 
