@@ -9,6 +9,7 @@ import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.protocol.nacos.grpc.ConfigHandlers;
 import io.roster.server.protocol.nacos.grpc.NacosServices;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers;
+import io.roster.server.protocol.nacos.grpc.SessionParts;
 import io.roster.server.protocol.nacos.http.NacosHttpApi;
 import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.NacosRoutes;
@@ -28,6 +29,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Composes the Nacos protocols from the parts of a server. Thread: any. */
@@ -82,11 +84,11 @@ public final class NacosFeature {
                 decoder,
                 kinds,
                 configHandlers);
-        return new NacosServices(
+        AtomicLong requests = new AtomicLong();
+        SessionParts sessionParts = new SessionParts(
                 node.registry(),
                 access,
                 node.clients(),
-                node.fanouts(),
                 node.startupGrace(),
                 members,
                 parts.limits.listening(),
@@ -99,8 +101,8 @@ public final class NacosFeature {
                 configs.endings,
                 configs.returning,
                 configs.delivery,
-                handlers,
-                maxMessageBytes);
+                () -> Long.toString(requests.incrementAndGet()));
+        return new NacosServices(sessionParts, node.fanouts(), handlers, maxMessageBytes);
     }
 
     /**

@@ -8,7 +8,10 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.protocol.roster.NativeServices;
 import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.config.ConfigWatchParts;
 import io.roster.server.protocol.roster.config.ConfigWatches;
+import io.roster.server.protocol.roster.config.WithheldWatches;
+import io.roster.server.protocol.roster.registry.ConnectParts;
 import io.roster.server.protocol.roster.registry.RegistryCalls;
 import io.roster.server.protocol.roster.registry.RegistryStreams;
 import io.roster.server.security.AccessControl;
@@ -33,21 +36,23 @@ public final class NativeFeature {
         ConfigParts configs = parts.configs;
 
         OpenStreams streams = new OpenStreams();
+        RegisteredSpellings spellings = new RegisteredSpellings(node.registry(), node.clients());
         RegistryCalls registryCalls = new RegistryCalls(
                 node.registry(),
                 commands,
                 access,
                 node.clients(),
-                new RegisteredSpellings(node.registry(), node.clients()),
+                spellings,
                 node.fanouts(),
                 parts.deregistrations,
                 node.queries(),
                 decoder);
-        RegistryStreams registryStreams = new RegistryStreams(
+        ConnectParts connectParts = new ConnectParts(
                 node.registry(),
                 commands,
                 access,
                 node.clients(),
+                spellings,
                 node.fanouts(),
                 node.startupGrace(),
                 members,
@@ -58,9 +63,8 @@ public final class NativeFeature {
                 decoder,
                 parts.limits.streams(),
                 streams,
-                maxGracePeriodMs,
-                maxMessageBytes);
-        ConfigWatches configWatches = new ConfigWatches(
+                maxGracePeriodMs);
+        ConfigWatchParts watchParts = new ConfigWatchParts(
                 access,
                 node.fanouts(),
                 node.registry().clock().rising(),
@@ -76,12 +80,13 @@ public final class NativeFeature {
                 configs.returning,
                 configs.delivery,
                 configs.starting,
-                configs.acknowledgements);
+                configs.acknowledgements,
+                new WithheldWatches(configs.listeningClients, streams));
         return new NativeServices(
                 registryCalls,
-                registryStreams,
+                new RegistryStreams(connectParts, maxMessageBytes),
                 configs.calls,
-                configWatches,
+                new ConfigWatches(watchParts),
                 streams,
                 access,
                 node.clients().usages(),

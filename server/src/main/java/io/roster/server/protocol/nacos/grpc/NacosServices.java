@@ -43,75 +43,24 @@ import org.jspecify.annotations.Nullable;
 public final class NacosServices {
 
     private final SessionParts parts;
+    private final SharedSessionState shared;
     private final Fanouts fanouts;
     private final RequestDispatcher dispatcher;
     private final int maxMessageBytes;
 
-    /**
-     * @param listening the memory of what clients listen to
-     * @param limits the limits of all gRPC streams
-     * @param kinds which kinds of instances a service may have
-     * @param maxMessageBytes a longer message is refused
-     */
-    public NacosServices(
-            Registry registry,
-            AccessControl access,
-            ClientManager clients,
-            Fanouts fanouts,
-            StartupGrace startupGrace,
-            Members members,
-            Budget listening,
-            StreamLimits limits,
-            NacosDecoder decoder,
-            InstanceKinds kinds,
-            ConfigStore store,
-            ConfigPermissions permissions,
-            ListeningClients listeningClients,
-            ListenerEndings endings,
-            ReturningListeners returning,
-            ConfigDelivery delivery,
-            RequestHandlers handlers,
-            int maxMessageBytes) {
+    /** @param maxMessageBytes a longer message is refused */
+    public NacosServices(SessionParts parts, Fanouts fanouts, RequestHandlers handlers, int maxMessageBytes) {
+        this.parts = parts;
         this.fanouts = fanouts;
         this.maxMessageBytes = maxMessageBytes;
-        AtomicLong serial = new AtomicLong();
-        Supplier<String> requestIds = () -> Long.toString(serial.incrementAndGet());
-        Map<Fanout, SessionKeepAlive> keepAlives = new HashMap<>();
-        fanouts.all().forEach(fanout -> keepAlives.put(fanout, new SessionKeepAlive(fanout.loop())));
-        FuzzyWatchIndex watches = new FuzzyWatchIndex(new WatchedNames.Services(registry, access, startupGrace));
-        registry.inheritance().onNames(watches::onChange);
-
-        FuzzyWatchIndex configWatches = new FuzzyWatchIndex(new WatchedNames.Configs(store, permissions, returning));
-        store.listen(key -> configWatches.onChange(WatchedNames.Configs.name(key)));
-        NextConnections nextConnections = new NextConnections(
-                clients.gracePeriods(), members.others(), fanouts.all().get(0).loop());
-        this.parts = new SessionParts(
-                registry,
-                access,
-                clients,
-                startupGrace,
-                members,
-                listening,
-                limits,
-                decoder,
-                kinds,
-                store,
-                permissions,
-                listeningClients,
-                endings,
-                returning,
-                delivery,
-                Map.copyOf(keepAlives),
-                nextConnections,
-                watches,
-                configWatches,
-                new ServiceInfoEncoder(
-                        requestIds, registry.limits(), registry.clock().rising()),
-                requestIds);
-        this.dispatcher =
-                new RequestDispatcher(registry, access, clients.usages(), nextConnections, handlers, maxMessageBytes);
-        startupGrace.whenOver(() -> keepAlives.values().forEach(SessionKeepAlive::endStartupGrace));
-        access.onChange(() -> keepAlives.values().forEach(SessionKeepAlive::reauthorize));
+        this.shared = SharedSessionState.open(parts, fanouts);
+        this.dispatcher = new RequestDispatcher(
+                parts.registry(),
+                parts.access(),
+                parts.clients().usages(),
+                shared.nextConnections(),
+                handlers,
+                maxMessageBytes);
     }
 
     /** The services to add to a server. */
@@ -129,7 +78,7 @@ public final class NacosServices {
                                 .startCall(call, headers))
                 .build();
         ServerServiceDefinition streams = new GrpcServiceBuilder(BiRequestStreamGrpc.getServiceDescriptor())
-                .add(stream, (call, headers) -> new SetupStream(parts, fanouts.here(), call).open())
+                .add(stream, (call, headers) -> new SetupStream(parts, shared, fanouts.here(), call).open())
                 .build();
         return List.of(
                 new ProtectedService(requests, Permission.PER_REQUEST),
@@ -145,20 +94,20 @@ public final class NacosServices {
 
     /** Asks every client to connect to another server, one after the other within a time. */
     public void reset(long withinMs) {
-        parts.keepAlives().values().forEach(sessions -> sessions.reset(withinMs));
+        shared.keepAlives().values().forEach(sessions -> sessions.reset(withinMs));
     }
 
     public boolean hasJavaClients() {
-        return parts.keepAlives().values().stream().anyMatch(SessionKeepAlive::hasJavaClients);
+        return shared.keepAlives().values().stream().anyMatch(SessionKeepAlive::hasJavaClients);
     }
 
     /** Asks all clients to connect to another server. This one goes on checking those that stay. */
     public void dismiss() {
-        parts.keepAlives().values().forEach(SessionKeepAlive::dismiss);
+        shared.keepAlives().values().forEach(SessionKeepAlive::dismiss);
     }
 
     /** See {@link ClientMover#move}. */
     public void move(Set<String> clients, @Nullable HostAndPort server) {
-        parts.keepAlives().values().forEach(sessions -> sessions.move(clients, server));
+        shared.keepAlives().values().forEach(sessions -> sessions.move(clients, server));
     }
 }

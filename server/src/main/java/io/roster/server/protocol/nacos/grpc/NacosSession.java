@@ -52,6 +52,7 @@ final class NacosSession implements OutboundStream {
     private static final long REDO_MS = 5_000;
 
     private final SessionParts parts;
+    private final SharedSessionState shared;
     private final NacosConnection connection;
     private final ConnectionBasedClient client;
     private final ConnectionStart start;
@@ -79,27 +80,28 @@ final class NacosSession implements OutboundStream {
     private volatile boolean isReplaced;
 
     NacosSession(
-            SessionParts parts,
+            SessionParts parts, SharedSessionState shared,
             NacosConnection connection,
             ConnectionBasedClient client,
             ConnectionStart start,
             Fanout fanout,
             GrpcOutboundStream out) {
         this.parts = parts;
+        this.shared = shared;
         this.connection = connection;
         this.client = client;
         this.start = start;
         this.fanout = fanout;
         this.loop = fanout.loop();
         this.out = out;
-        this.outbox = fanout.open(client, parts.lists(), this);
+        this.outbox = fanout.open(client, shared.lists(), this);
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
-        this.watches = new FuzzyWatches(parts, parts.watches(), loop, out);
+        this.watches = new FuzzyWatches(parts, shared.watches(), loop, out);
         this.configs =
                 new ConfigListening(parts, loop, out, connection, client.info().labels());
-        this.configWatches = new FuzzyWatches(parts, parts.configWatches(), loop, out);
+        this.configWatches = new FuzzyWatches(parts, shared.configWatches(), loop, out);
         this.logins = new SessionLogins(parts.access().openCalls(), revoked -> loop.execute(() -> onRevoked(revoked)));
-        parts.keepAlive(fanout).add(this);
+        shared.keepAlive(fanout).add(this);
     }
 
     ConnectionBasedClient client() {
@@ -165,7 +167,7 @@ final class NacosSession implements OutboundStream {
         Subscription wanted = new Subscription(view, clusters, caller);
         Registry registry = parts.registry();
         ServiceSnapshot now = registry.lists().forClient(registry.snapshot(service), view, client);
-        EncodedServiceInfo list = parts.lists().full(now, view);
+        EncodedServiceInfo list = shared.lists().full(now, view);
         list.checkLength();
         long first = mayKeepEarlierList() ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
         long have = subscriptions.of(service).contains(wanted) ? now.revision() : first;
@@ -390,7 +392,7 @@ final class NacosSession implements OutboundStream {
         } else {
             // The client drops a replaced connection right after closing its stream, so the server may see either.
             grace.onStreamEnded(
-                    client, reason, loop, REDO_MS, () -> parts.nextConnections().isAwaited(client, start), message);
+                    client, reason, loop, REDO_MS, () -> shared.nextConnections().isAwaited(client, start), message);
         }
         boolean hasLeft = isReplaced || connection.isClosedByClient();
         ListenerSession.End ending = ending(reason);
@@ -409,7 +411,7 @@ final class NacosSession implements OutboundStream {
     private void cleanUp(CloseReason reason, ListenerSession.End ending) {
         if (!hasEnded) {
             hasEnded = true;
-            parts.keepAlive(fanout).remove(this);
+            shared.keepAlive(fanout).remove(this);
             outbox.close(reason);
             logins.close();
             watches.close();
@@ -421,6 +423,6 @@ final class NacosSession implements OutboundStream {
 
     /** Encodes a list for a response. All sessions and their pushes share the bytes. */
     EncodedServiceInfo encode(ServiceSnapshot list, View view) {
-        return parts.lists().full(list, view);
+        return shared.lists().full(list, view);
     }
 }

@@ -32,12 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listening the memory of what clients listen to
  * @param limits the limits of the streams of all protocols
- * @param keepAlives the sessions of each push loop
- * @param nextConnections tells reconnects from shutdowns
  * @param kinds which kinds of instances a service may have
  * @param requestIds creates ids that are unique among the messages of this server
  */
-record SessionParts(
+public record SessionParts(
         Registry registry,
         AccessControl access,
         ClientManager clients,
@@ -53,11 +51,6 @@ record SessionParts(
         ListenerEndings endings,
         ReturningListeners returning,
         ConfigDelivery delivery,
-        Map<Fanout, SessionKeepAlive> keepAlives,
-        NextConnections nextConnections,
-        FuzzyWatchIndex watches,
-        FuzzyWatchIndex configWatches,
-        ServiceInfoEncoder lists,
         Supplier<String> requestIds) {
 
     /** Whether clients can connect to another server of the cluster now. */
@@ -87,9 +80,5 @@ record SessionParts(
                         member.info().host(), member.info().port()))
                 .toList();
         return others.isEmpty() ? null : others.get(ThreadLocalRandom.current().nextInt(others.size()));
-    }
-
-    SessionKeepAlive keepAlive(Fanout fanout) {
-        return Objects.requireNonNull(keepAlives.get(fanout), "a push loop without sessions");
     }
 }

@@ -29,12 +29,14 @@ final class SetupStream extends StreamCall<InboundPayload> {
     private static final String SETUP = "ConnectionSetupRequest";
 
     private final SessionParts parts;
+    private final SharedSessionState shared;
     private final NacosConnection connection;
     private @Nullable NacosSession session;
 
-    SetupStream(SessionParts parts, Fanout fanout, ServerCall<?, Object> call) {
+    SetupStream(SessionParts parts, SharedSessionState shared, Fanout fanout, ServerCall<?, Object> call) {
         super(call, fanout, parts.limits());
         this.parts = parts;
+        this.shared = shared;
         this.connection = NacosConnection.of(call.getAttributes());
     }
 
@@ -96,7 +98,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
                     client,
                     unserved.text());
         }
-        ConnectionStart start = parts.nextConnections().onHandshake(client.info());
+        ConnectionStart start = shared.nextConnections().onHandshake(client.info());
         if (setup.isAwaitingAbilities()) {
             out().send(Payloads.of("SetupAckRequest", json -> {
                 json.writeObjectFieldStart("headers");
@@ -110,7 +112,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
                 json.writeStringField("module", "internal");
             }));
         }
-        NacosSession opened = new NacosSession(parts, connection, client, start, fanout(), out());
+        NacosSession opened = new NacosSession(parts, shared, connection, client, start, fanout(), out());
         session = opened;
         if (!connection.open(opened)) {
             opened.end(CloseReason.LOST, "its connection ended");

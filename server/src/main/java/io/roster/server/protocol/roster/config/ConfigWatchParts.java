@@ -26,7 +26,7 @@ import io.roster.server.transport.grpc.StreamLimits;
  * @param limits the limits of the streams of all protocols
  * @param streams the open streams of this protocol
  */
-record ConfigWatchParts(
+public record ConfigWatchParts(
         AccessControl access,
         Fanouts fanouts,
         RisingClock clock,

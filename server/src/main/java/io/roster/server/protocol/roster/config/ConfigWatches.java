@@ -27,45 +27,8 @@ public final class ConfigWatches {
 
     private final ConfigWatchParts parts;
 
-    /**
-     * @param listening the memory of what clients listen to
-     * @param limits the limits of all gRPC streams
-     */
-    public ConfigWatches(
-            AccessControl access,
-            Fanouts fanouts,
-            RisingClock clock,
-            Budget listening,
-            StreamLimits limits,
-            OpenStreams streams,
-            NativeDecoder decoder,
-            ConfigStore store,
-            ConfigPermissions permissions,
-            ContentReads contentReads,
-            ListeningClients listeningClients,
-            ListenerEndings endings,
-            ReturningListeners returning,
-            ConfigDelivery delivery,
-            StartingClients starting,
-            Acknowledgements acknowledgements) {
-        this.parts = new ConfigWatchParts(
-                access,
-                fanouts,
-                clock,
-                listening,
-                limits,
-                streams,
-                decoder,
-                store,
-                permissions,
-                contentReads,
-                listeningClients,
-                endings,
-                returning,
-                delivery,
-                starting,
-                acknowledgements,
-                new WithheldWatches(listeningClients, streams));
+    public ConfigWatches(ConfigWatchParts parts) {
+        this.parts = parts;
     }
 
     /** Adds Watch. */

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * The watches that were ended because a secret needs a new login. A client that cannot log in keeps running with the old
  * secret, so it stays a listener: until it watches again, or its connection's session ends. Thread: any.
  */
-final class WithheldWatches {
+public final class WithheldWatches {
 
     private static final long CHECK_MS = 1_000;
 
@@ -70,7 +70,7 @@ final class WithheldWatches {
         }
     }
 
-    WithheldWatches(ListeningClients clients, OpenStreams streams) {
+    public WithheldWatches(ListeningClients clients, OpenStreams streams) {
         this.clients = clients;
         this.streams = streams;
     }

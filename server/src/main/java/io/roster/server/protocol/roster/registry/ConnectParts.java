@@ -27,7 +27,7 @@ import io.roster.server.transport.grpc.StreamLimits;
  * @param streams the open streams of this protocol
  * @param maxGracePeriodMs the longest grace period that a client gets
  */
-record ConnectParts(
+public record ConnectParts(
         Registry registry,
         AuthorizedRegistry commands,
         AccessControl access,

@@ -27,45 +27,9 @@ public final class RegistryStreams {
     private final ConnectParts parts;
     private final int maxMessageBytes;
 
-    /**
-     * @param limits the limits of all gRPC streams
-     * @param maxGracePeriodMs the longest grace period that a client gets
-     * @param maxMessageBytes a longer message on a stream is refused
-     */
-    public RegistryStreams(
-            Registry registry,
-            AuthorizedRegistry commands,
-            AccessControl access,
-            ClientManager clients,
-            Fanouts fanouts,
-            StartupGrace startupGrace,
-            Members members,
-            ServerIdentity identity,
-            Deregistrations deregistrations,
-            ListenerEndings endings,
-            QueryCounts queries,
-            NativeDecoder decoder,
-            StreamLimits limits,
-            OpenStreams streams,
-            long maxGracePeriodMs,
-            int maxMessageBytes) {
-        this.parts = new ConnectParts(
-                registry,
-                commands,
-                access,
-                clients,
-                new RegisteredSpellings(registry, clients),
-                fanouts,
-                startupGrace,
-                members,
-                identity,
-                deregistrations,
-                endings,
-                queries,
-                decoder,
-                limits,
-                streams,
-                maxGracePeriodMs);
+    /** @param maxMessageBytes a longer message on a stream is refused */
+    public RegistryStreams(ConnectParts parts, int maxMessageBytes) {
+        this.parts = parts;
         this.maxMessageBytes = maxMessageBytes;
     }
 
