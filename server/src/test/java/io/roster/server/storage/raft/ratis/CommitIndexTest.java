@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
-import io.roster.server.DataFiles;
 import io.roster.server.files.Leftovers;
+import io.roster.server.fixture.server.DataFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.ratis.ConnectedLogs.Member;
 import java.io.IOException;
