@@ -5,7 +5,7 @@ package io.roster.it.contract;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.server.RosterServer;
 import java.util.List;
 import java.util.Map;

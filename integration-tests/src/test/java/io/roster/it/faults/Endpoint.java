@@ -4,7 +4,7 @@ package io.roster.it.faults;
 
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.client.RosterClientBuilder;
-import io.roster.it.Access;
+import io.roster.it.fixture.security.Access;
 
 /** What a client needs to connect: a port, of the server or of a {@link Link}, and the credentials. Immutable. */
 record Endpoint(Access access, int port) {

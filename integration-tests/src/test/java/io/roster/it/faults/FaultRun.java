@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.faults;
 
-import io.roster.it.Access;
 import io.roster.it.faults.Plan.ServerFault;
+import io.roster.it.fixture.security.Access;
 import io.roster.it.history.Checker;
 import io.roster.it.history.Event;
 import io.roster.it.history.Guarantee;

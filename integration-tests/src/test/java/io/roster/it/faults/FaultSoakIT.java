@@ -5,8 +5,8 @@ package io.roster.it.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.roster.it.Seed;
 import io.roster.it.faults.Plan.ServerFault;
+import io.roster.it.fixture.Seed;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

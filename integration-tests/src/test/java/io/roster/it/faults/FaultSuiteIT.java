@@ -4,8 +4,8 @@ package io.roster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.it.Seed;
 import io.roster.it.faults.Plan.ServerFault;
+import io.roster.it.fixture.Seed;
 import io.roster.it.history.Violation;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

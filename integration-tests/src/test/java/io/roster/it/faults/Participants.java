@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.faults;
 
-import io.roster.it.Access;
+import io.roster.it.fixture.security.Access;
 import io.roster.it.history.History;
 import java.io.IOException;
 import java.util.LinkedHashMap;

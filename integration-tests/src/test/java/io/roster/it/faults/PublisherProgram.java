@@ -6,7 +6,7 @@ import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Listed;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.it.Access;
+import io.roster.it.fixture.security.Access;
 import io.roster.it.history.Departure;
 import io.roster.it.history.Event;
 import io.roster.it.history.History;

@@ -5,9 +5,9 @@ package io.roster.it.faults;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.it.RosterProcess;
-import io.roster.it.Seed;
 import io.roster.it.faults.Strangers.Kind;
+import io.roster.it.fixture.Seed;
+import io.roster.it.fixture.server.RosterProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.bench.process.FreePort;
-import io.roster.it.DebianProgram;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.DebianProgram;
+import io.roster.it.fixture.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ package io.roster.it.kubernetes;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.roster.it.RosterProcess;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ package io.roster.it.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.roster.it.ProgramHome;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.ProgramHome;
+import io.roster.it.fixture.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

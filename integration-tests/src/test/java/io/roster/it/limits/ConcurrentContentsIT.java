@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.roster.it.ExternalProgram;
-import io.roster.it.RosterProcess;
-import io.roster.it.ServerProgram;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.ExternalProgram;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.ServerProgram;
 import io.roster.it.limits.Decoders.Decoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -13,7 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.roster.it.RosterProcess;
+import io.roster.it.fixture.server.RosterProcess;
 import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ConfigFile;

@@ -6,7 +6,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

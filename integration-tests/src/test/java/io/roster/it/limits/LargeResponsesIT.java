@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import io.grpc.Status;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.proto.nacos.Payload;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ExportConfigsResponse;

@@ -3,7 +3,7 @@
 package io.roster.it.limits;
 
 import com.sun.tools.attach.VirtualMachine;
-import io.roster.it.RosterProcess;
+import io.roster.it.fixture.server.RosterProcess;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.proto.v1.AddMemberRequest;
 import io.roster.proto.v1.DurableLog;
 import io.roster.proto.v1.ListMembersRequest;

@@ -5,8 +5,8 @@ package io.roster.it.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.it.Seed;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Seed;
+import io.roster.it.fixture.Timeouts;
 import io.roster.it.linearizability.ReceivedContents.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.hash.Hashing;
 import io.roster.client.Config;
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.it.linearizability.ReceivedContents.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

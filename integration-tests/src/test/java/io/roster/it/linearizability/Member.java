@@ -4,7 +4,7 @@ package io.roster.it.linearizability;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.roster.it.TestServer;
+import io.roster.it.fixture.server.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

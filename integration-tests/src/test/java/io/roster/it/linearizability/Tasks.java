@@ -3,7 +3,7 @@
 package io.roster.it.linearizability;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;

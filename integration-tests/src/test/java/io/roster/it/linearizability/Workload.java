@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.it.linearizability.ReceivedContents.Version;
 import io.roster.proto.v1.Configuration;
 import java.time.Duration;

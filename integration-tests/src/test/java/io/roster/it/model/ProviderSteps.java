@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.ServiceName;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.it.model.Oracle.Registration;
 import io.roster.it.model.Provider.Kind;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import io.roster.client.RosterClient;
 import io.roster.client.ServiceEvent;
 import io.roster.client.ServiceName;
 import io.roster.client.View;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.it.model.Oracle.Listed;
 import io.roster.proto.xds.HealthStatus;
 import io.roster.proto.xds.LbEndpoint;

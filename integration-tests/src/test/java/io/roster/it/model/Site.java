@@ -5,8 +5,8 @@ package io.roster.it.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.it.RosterProcess;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
 import io.roster.server.TurnedClock;
 import io.roster.server.settings.Setting;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.roster.it.Seed;
+import io.roster.it.fixture.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,8 @@ package io.roster.it.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.it.DebianProgram;
-import io.roster.it.ExternalProgram;
+import io.roster.it.fixture.DebianProgram;
+import io.roster.it.fixture.ExternalProgram;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

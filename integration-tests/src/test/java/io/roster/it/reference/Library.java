@@ -3,9 +3,9 @@
 package io.roster.it.reference;
 
 import io.roster.bench.process.ServerProcess;
-import io.roster.it.NacosVersion;
-import io.roster.it.OtherClient;
-import io.roster.it.ProgramHome;
+import io.roster.it.fixture.ProgramHome;
+import io.roster.it.fixture.nacos.NacosVersion;
+import io.roster.it.fixture.nacos.OtherClient;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;

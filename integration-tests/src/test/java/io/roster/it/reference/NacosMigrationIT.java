@@ -6,7 +6,7 @@ import static io.roster.it.reference.NacosServer.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.roster.it.RosterProcess;
+import io.roster.it.fixture.server.RosterProcess;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

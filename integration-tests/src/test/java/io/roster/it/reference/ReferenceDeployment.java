@@ -4,7 +4,7 @@ package io.roster.it.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.it.RosterProcess;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ package io.roster.it.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.it.OidcProvider;
-import io.roster.it.SignOnBrowser;
+import io.roster.it.fixture.security.OidcProvider;
+import io.roster.it.fixture.security.SignOnBrowser;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ package io.roster.it.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.graph.Traverser;
-import io.roster.it.RosterProcess;
-import io.roster.it.Secured;
+import io.roster.it.fixture.security.Secured;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ package io.roster.it.reference;
 
 import static org.awaitility.Awaitility.await;
 
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.awaitility.core.ConditionFactory;

@@ -4,8 +4,8 @@ package io.roster.it.released;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.roster.it.Packages;
-import io.roster.it.ServerProgram;
+import io.roster.it.fixture.Packages;
+import io.roster.it.fixture.server.ServerProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -5,7 +5,7 @@ package io.roster.it.released;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

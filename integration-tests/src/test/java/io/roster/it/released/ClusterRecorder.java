@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.client.RosterClient;
-import io.roster.it.RosterProcess;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;

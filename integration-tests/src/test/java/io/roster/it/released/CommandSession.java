@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.it.DocumentedProxy;
-import io.roster.it.RosterProcess;
-import io.roster.it.ServerProgram;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.manual.DocumentedProxy;
+import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.ServerProgram;
 import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.authentication.ApiToken;

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.roster.it.ClusterProcesses;
-import io.roster.it.ExternalProgram;
-import io.roster.it.NacosVersion;
-import io.roster.it.RosterProcess;
-import io.roster.it.ServerProgram;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.ExternalProgram;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.cluster.ClusterProcesses;
+import io.roster.it.fixture.nacos.NacosVersion;
+import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.ServerProgram;
 import io.roster.server.config.secret.SecretKeys;
 import java.lang.reflect.Method;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ package io.roster.it.released;
 
 import static org.awaitility.Awaitility.await;
 
-import io.roster.it.RosterProcess;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

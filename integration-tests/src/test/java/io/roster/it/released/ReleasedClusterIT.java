@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.roster.it.RosterProcess;
-import io.roster.it.Timeouts;
-import io.roster.it.WrongClock;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.WrongClock;
 import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;

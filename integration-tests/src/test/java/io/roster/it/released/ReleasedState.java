@@ -13,7 +13,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.roster.it.ProgramHome;
+import io.roster.it.fixture.ProgramHome;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

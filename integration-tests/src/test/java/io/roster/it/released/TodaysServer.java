@@ -4,7 +4,7 @@ package io.roster.it.released;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.roster.client.RosterClient;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;

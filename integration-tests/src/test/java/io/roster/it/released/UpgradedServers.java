@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.roster.it.MemberCalls;
-import io.roster.it.RosterProcess;
-import io.roster.it.Runbook;
-import io.roster.it.Timeouts;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.cluster.MemberCalls;
+import io.roster.it.fixture.manual.Runbook;
+import io.roster.it.fixture.server.RosterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
