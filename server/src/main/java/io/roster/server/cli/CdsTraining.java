@@ -146,6 +146,8 @@ final class CdsTraining {
         command.addAll(List.of(arguments));
         ProcessBuilder java = new ProcessBuilder(command).inheritIO();
         java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        // They may select another collector.
+        java.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         return java;
     }
 

@@ -5,11 +5,13 @@ package io.roster.server.cli.jvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The options that a real JVM ends up with when the script {@code roster} starts a server. */
+/** The options that a real JVM ends up with when the script {@code roster} starts a server or a command. */
 @DisabledOnOs(OS.WINDOWS)
 @SuppressWarnings("NullAway.Init") // JUnit sets the field.
 class LauncherTest {
@@ -37,8 +39,12 @@ class LauncherTest {
     @BeforeEach
     void install() throws IOException {
         Files.copy(Path.of("src/main/scripts/roster"), home.resolve("roster"));
-        // With -version, both may be empty.
-        new JarOutputStream(Files.newOutputStream(home.resolve("roster-server.jar")), new Manifest()).close();
+        Manifest manifest = new Manifest();
+        Attributes attributes = manifest.getMainAttributes();
+        attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        attributes.put(Attributes.Name.MAIN_CLASS, PrintOptions.class.getName());
+        attributes.put(Attributes.Name.CLASS_PATH, PrintOptions.class.getProtectionDomain().getCodeSource().getLocation().toString());
+        new JarOutputStream(Files.newOutputStream(home.resolve("roster-server.jar")), manifest).close();
         Files.createFile(home.resolve("roster-server.jsa"));
     }
 
@@ -87,14 +93,52 @@ class LauncherTest {
         assertThat(options("JAVA_OPTS", "-XX:MaxRAM=2g")).contains("-XX:MaxHeapSize=" + (512 << 20));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS,-XX:+UseSerialGC",
+        "JAVA_TOOL_OPTIONS,-XX:+UseParallelGC",
+        "JAVA_TOOL_OPTIONS,-XX:+UseZGC",
+        "JDK_JAVA_OPTIONS,-XX:+UseSerialGC",
+        "_JAVA_OPTIONS,-XX:+UseParallelGC"
+    })
+    void aCommandStartsWithTheCollectorOfTheEnvironment(String variable, String collector) throws Exception {
+        assertThat(run("status", Map.of(variable, collector))).contains(collector).doesNotContain("-XX:+UseG1GC");
+    }
+
+    @Test
+    void aVersionManagerIsStartedUnderTheNameJava() throws Exception {
+        Path manager = Files.writeString(home.resolve("manager"), "#!/bin/sh\nexec \"$JDK/bin/${0##*/}\" \"$@\"\n");
+        assertThat(manager.toFile().setExecutable(true)).isTrue();
+        Files.createSymbolicLink(home.resolve("java"), manager);
+        Map<String, String> variables = Map.of(
+                "JAVA_HOME", "",
+                "JDK", System.getProperty("java.home"),
+                "PATH", home + ":" + System.getenv("PATH"));
+
+        assertThat(run("status", variables)).contains("-XX:+UseG1GC");
+    }
+
+    /** The main class of the jar. */
+    static final class PrintOptions {
+        private PrintOptions() {}
+
+        public static void main(String[] args) {
+            ManagementFactory.getRuntimeMXBean().getInputArguments().forEach(System.out::println);
+        }
+    }
+
     private List<String> options(String variable, String value) throws IOException, InterruptedException {
-        ProcessBuilder launcher = new ProcessBuilder("sh", "roster", "server")
+        return run("server", Map.of(variable, value));
+    }
+
+    private List<String> run(String command, Map<String, String> variables) throws IOException, InterruptedException {
+        ProcessBuilder launcher = new ProcessBuilder("sh", "roster", command)
                 .directory(home.toFile())
                 .redirectError(home.resolve("errors").toFile());
         Map<String, String> environment = launcher.environment();
         VARIABLES.forEach(environment::remove);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put(variable, value);
+        environment.putAll(variables);
         environment.merge("JAVA_OPTS", " -XX:+PrintCommandLineFlags -version", String::concat);
         Process process = launcher.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
