@@ -97,6 +97,10 @@ SPDX-License-Identifier: Apache-2.0
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseG1GC</test.jvm>
     <!-- An assertion in Ratis fails if a leader steps down while it applies a command. Servers run without assertions. -->
     <test.assertions>-ea -da:org.apache.ratis.server.impl.RetryCacheImpl</test.assertions>
+    <!-- Tests choose their own collectors and heaps, so they do not inherit these variables. -->
+    <test.unset>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</test.unset>
+    <!-- Tests provoke errors, which servers log. That output goes to target/*-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Flags that only newer JDKs know; see the profiles. -->
     <test.jvm.flags></test.jvm.flags>
     <!-- The agent that measures coverage; see the profile coverage. -->
@@ -112,6 +116,10 @@ SPDX-License-Identifier: Apache-2.0
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Whether to leave out the benchmark harness, target/roster-bench.jar; see the profile bench. -->
     <bench.skip>true</bench.skip>
+    <!-- Whether to leave out the CDS archives, which halve the time of each start; see the profile cds. -->
+    <cds.skip>true</cds.skip>
+    <!-- Whether to leave out the jars of the server and the SDK that contain their libraries; see the profile prebuilt. -->
+    <bundle.skip>false</bundle.skip>
     <!-- If given, the soak tests run for this long. -->
     <roster.soak.minutes></roster.soak.minutes>
     <!-- Whether each test of Nacos clients uses all their versions, or only some. -->
@@ -460,6 +468,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
+            <excludedEnvironmentVariables>${test.unset}</excludedEnvironmentVariables>
             <groups>${surefire.tags}</groups>
             <systemPropertyVariables>
               <roster.seed>${roster.seed}</roster.seed>
@@ -476,6 +485,7 @@ SPDX-License-Identifier: Apache-2.0
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>true</trimStackTrace>
+            <excludedEnvironmentVariables>${test.unset}</excludedEnvironmentVariables>
             <groups>${failsafe.tags}</groups>
             <argLine>${test.jvm} -Xmx${test.heap} ${test.assertions} ${test.jvm.flags} @{test.agent}</argLine>
           </configuration>
@@ -695,8 +705,42 @@ SPDX-License-Identifier: Apache-2.0
         <docs.phase>package</docs.phase>
         <cyclonedx.skip>false</cyclonedx.skip>
         <bench.skip>false</bench.skip>
+        <cds.skip>false</cds.skip>
       </properties>
     </profile>
+    <profile>
+      <!-- The starter and the JUnit extension, with the applications that test them. -->
+      <id>starter</id>
+      <modules>
+        <module>client-sdk/shaded</module>
+        <module>client-sdk/spring-boot-starter</module>
+        <module>client-sdk/junit</module>
+        <module>integration-tests/src/test/starter-program/3</module>
+        <module>integration-tests/src/test/starter-program/4</module>
+      </modules>
+    </profile>
+
+    <profile>
+      <!-- CDS archives beside the server's jar, for tests that start many processes. -->
+      <id>cds</id>
+      <properties>
+        <cds.skip>false</cds.skip>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- Tests what an earlier call of Maven has built, without building it again. -->
+      <id>prebuilt</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <bundle.skip>true</bundle.skip>
+      </properties>
+    </profile>
+
     <profile>
       <!-- Appends what the tests cover to target/coverage/all.exec. The goal jacoco:report reads coverage.name.exec. -->
       <id>coverage</id>
@@ -791,6 +835,7 @@ SPDX-License-Identifier: Apache-2.0
       <id>bench</id>
       <properties>
         <bench.skip>false</bench.skip>
+        <cds.skip>false</cds.skip>
       </properties>
     </profile>
     <profile>

@@ -116,6 +116,7 @@ SPDX-License-Identifier: Apache-2.0
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${bundle.skip}</skip>
               <outputFile>${project.build.directory}/roster-client-all.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>

@@ -244,6 +244,7 @@ SPDX-License-Identifier: Apache-2.0
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${bundle.skip}</skip>
               <outputFile>${project.build.directory}/shaded/roster-server.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
@@ -394,23 +395,31 @@ SPDX-License-Identifier: Apache-2.0
               <goal>run</goal>
             </goals>
             <configuration>
-              <target xmlns:unless="ant:unless">
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
                 <!-- The command line of a running server. -->
                 <copy file="src/main/scripts/roster" tofile="${project.build.directory}/roster"/>
                 <chmod file="${project.build.directory}/roster" perm="755"/>
                 <!-- An unchanged jar keeps its modification time, and so its CDS archives stay valid. -->
-                <condition property="archived">
+                <condition property="unchanged">
                   <and>
                     <filesmatch file1="${project.build.directory}/shaded/roster-server.jar"
                                 file2="${project.build.directory}/roster-server.jar"/>
-                    <resourcecontains resource="${project.build.directory}/shaded/archived-with"
+                    <resourcecontains resource="${project.build.directory}/shaded/built-with"
                                       substring="${java.home} ${java.vm.version} ${project.build.directory}"/>
                   </and>
                 </condition>
-                <delete file="${project.build.directory}/shaded/archived-with" quiet="true"/>
-                <move unless:set="archived" file="${project.build.directory}/shaded/roster-server.jar"
+                <delete unless:set="unchanged" dir="${project.build.directory}" includes="*.jsa"/>
+                <move unless:set="unchanged" file="${project.build.directory}/shaded/roster-server.jar"
                       todir="${project.build.directory}"/>
-                <exec unless:set="archived" executable="${java.home}/bin/java" failonerror="true" timeout="300000"
+                <echo file="${project.build.directory}/shaded/built-with"
+                      message="${java.home} ${java.vm.version} ${project.build.directory}"/>
+                <condition property="untrained">
+                  <and>
+                    <isfalse value="${cds.skip}"/>
+                    <not><available file="${project.build.directory}/roster-server.jsa"/></not>
+                  </and>
+                </condition>
+                <exec if:set="untrained" executable="${java.home}/bin/java" timeout="300000"
                       output="${project.build.directory}/class-archive.log">
                   <arg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="-cp"/>
@@ -418,8 +427,9 @@ SPDX-License-Identifier: Apache-2.0
                   <arg value="io.roster.server.cli.CdsTraining"/>
                   <arg value="${project.build.directory}"/>
                 </exec>
-                <echo file="${project.build.directory}/shaded/archived-with"
-                      message="${java.home} ${java.vm.version} ${project.build.directory}"/>
+                <available property="trained" file="${project.build.directory}/roster-server.jsa"/>
+                <echo if:set="untrained" unless:set="trained" level="error"
+                      message="CDS training failed, so the server starts more slowly. See ${project.build.directory}/class-archive.log"/>
               </target>
             </configuration>
           </execution>

@@ -153,7 +153,7 @@ SPDX-License-Identifier: Apache-2.0
           </execution>
           <execution>
             <id>attach-docs</id>
-            <phase>package</phase>
+            <phase>${docs.phase}</phase>
             <goals>
               <goal>run</goal>
             </goals>

@@ -20,6 +20,7 @@ An application with Roster's starter and a test with Roster's JUnit extension. E
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.install.skip>true</maven.install.skip>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Each module has its own. -->
     <boot.version>4.2.0</boot.version>
     <cloud.version>2026.0.0</cloud.version>
