@@ -6,6 +6,7 @@ import csv
 import os
 import sys
 from collections import Counter
+from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -44,48 +45,74 @@ def print_coverage() -> None:
         print(f"{name:10}{total[name]:10}{full[name]:10}{gate[name]:10}{gate[name] / max(full[name], 1):11.1%}")
 
 
-def main() -> int:
-    seconds: Counter[str] = Counter()
-    reports_of: dict[tuple[Path, str, str], set[Path]] = {}
-    skips: list[tuple[str, str]] = []
-    failures: list[str] = []
-    passed = 0
-    for report in sorted(Path().glob("**/target/*-reports/TEST-*.xml")):
-        suite = ElementTree.parse(report).getroot()
-        seconds[short_name(suite.attrib["name"])] += round(float(suite.attrib["time"]))
+@dataclass
+class Reports:
+    """The sum of Surefire's and Failsafe's reports."""
+
+    seconds: Counter[str] = field(default_factory=Counter)
+    files_of: dict[tuple[Path, str, str], set[Path]] = field(default_factory=dict)
+    skips: list[tuple[str, str]] = field(default_factory=list)
+    failures: list[str] = field(default_factory=list)
+    passed: int = 0
+
+    @staticmethod
+    def read(steps: tuple[str, ...] = ()) -> "Reports":
+        """Reads the reports of these steps, or all."""
+        reports = Reports()
+        for file in sorted(Path().glob("**/target/*-reports/TEST-*.xml")):
+            if not steps or file.stem.partition("-")[2].partition("-")[2] in steps:
+                reports.add(file)
+        return reports
+
+    def add(self, file: Path) -> None:
+        try:
+            suite = ElementTree.parse(file).getroot()
+        except ElementTree.ParseError:
+            self.failures.append(f"{file} is incomplete")
+            return
+        self.seconds[short_name(suite.attrib["name"])] += round(float(suite.attrib["time"]))
         for case in suite.iter("testcase"):
             owner = class_name(case.attrib["classname"])
             name = case.attrib["name"]
-            reports_of.setdefault((report.parent, owner, name), set()).add(report)
+            self.files_of.setdefault((file.parent, owner, name), set()).add(file)
             skip = case.find("skipped")
             if skip is not None:
                 reason = (skip.get("message") or skip.text or "").partition("\n")[0]
-                skips.append((short_name(owner), f"{name}: {reason}"))
+                self.skips.append((short_name(owner), f"{name}: {reason}"))
             elif case.find("failure") is None and case.find("error") is None:
-                passed += 1
+                self.passed += 1
             else:
-                failures.append(f"{short_name(owner)} {name}")
+                self.failures.append(f"{short_name(owner)} {name}")
 
-    if len(seconds) > 1:
+    def unexpected_skips(self) -> list[str]:
+        """Returns the class of each such test."""
+        return [owner for owner, _ in self.skips if owner not in EXPECTED_SKIPS]
+
+    def problems(self) -> list[str]:
+        problems = [f"{owner}.{name} ran twice" for (_, owner, name), files in self.files_of.items() if len(files) > 1]
+        if os.environ.get("CI"):
+            problems += [f"{owner} was skipped in CI" for owner in sorted(set(self.unexpected_skips()))]
+        if not self.passed and not self.failures:
+            problems.append("no test ran")
+        return problems
+
+
+def main() -> int:
+    reports = Reports.read()
+    if len(reports.seconds) > 1:
         print("The slowest classes; most run beside others:")
-        for owner, time in seconds.most_common(SLOWEST):
+        for owner, time in reports.seconds.most_common(SLOWEST):
             print(f"{time:6} s  {owner}")
     if (COVERAGE / "all/jacoco.csv").exists():
         print_coverage()
-    for owner, detail in skips:
+    for owner, detail in reports.skips:
         print(f"skipped: {owner} {detail}")
-    for failure in failures:
+    for failure in reports.failures:
         print(f"failed: {failure}")
-
-    problems = [f"{owner}.{name} ran twice" for (_, owner, name), reports in reports_of.items() if len(reports) > 1]
-    if os.environ.get("CI"):
-        problems += [f"{owner} was skipped in CI" for owner in sorted({each for each, _ in skips} - EXPECTED_SKIPS)]
-    if not passed and not failures:
-        problems.append("no test ran")
-    for problem in problems:
+    for problem in reports.problems():
         print(f"error: {problem}")
-    print(f"{passed} passed, {len(failures)} failed, {len(skips)} skipped")
-    return 1 if problems or failures else 0
+    print(f"{reports.passed} passed, {len(reports.failures)} failed, {len(reports.skips)} skipped")
+    return 1 if reports.problems() or reports.failures else 0
 
 
 if __name__ == "__main__":

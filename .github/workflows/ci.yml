@@ -16,12 +16,13 @@ concurrency:
 
 jobs:
   quick:
-    name: Quick tests on JDK ${{ matrix.java }}
-    runs-on: ubuntu-24.04
+    name: Quick tests on ${{ matrix.os }} with JDK ${{ matrix.java }}
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
+        os: [ubuntu-24.04, macos-15]
         # The oldest supported JDK and the newest LTS.
         java: [17, 25]
     steps:

@@ -84,7 +84,6 @@ class ConsoleIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "pages",
                 "chinese",
                 "navigation",
                 "commands",
@@ -99,6 +98,12 @@ class ConsoleIT {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run(scenario, server.port());
         }
+    }
+
+    @Test
+    @Tag("gate")
+    void aPersonVisitsEachPage() throws Exception {
+        aPersonUsesTheConsole("pages");
     }
 
     @Test

@@ -34,7 +34,7 @@ record Tool(Path folder) {
     /** A file that the build has made. Without it the test is skipped; in CI the build has failed by then. */
     static String built(String path) {
         Path file = ProgramHome.PROGRAMS.resolve(path).toAbsolutePath();
-        assumeTrue(Files.exists(file), path + " was not built (expected: -Pfull, Go and micromamba)");
+        assumeTrue(Files.exists(file), path + " was not built (expected: .ci/run, Go and micromamba)");
         return file.toString();
     }
 

@@ -17,7 +17,7 @@ final class Build {
     private Build() {}
 
     static Path file(String path) {
-        assumeTrue(Files.exists(ROOT.resolve(path)), path + " was not built (expected: -Pfull)");
+        assumeTrue(Files.exists(ROOT.resolve(path)), path + " was not built (expected: -Pstarter)");
         return ROOT.resolve(path);
     }
 

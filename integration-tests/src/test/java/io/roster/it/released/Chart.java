@@ -38,7 +38,7 @@ final class Chart {
 
     /** Copies the chart to an empty folder, with a version that is the same for all releases. */
     Chart(Path folder) throws IOException, InterruptedException {
-        assumeTrue(Files.exists(HELM), "helm was not built (expected: -Pfull, and Go)");
+        assumeTrue(Files.exists(HELM), "helm was not built (expected: .ci/run, and micromamba or Go)");
         this.folder = folder;
         Path sources = Build.file("server/release/chart");
         try (Stream<Path> files = Files.walk(sources)) {

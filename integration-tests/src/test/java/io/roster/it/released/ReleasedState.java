@@ -113,7 +113,7 @@ record ReleasedState(Path folder) {
                 .collect(Collectors.joining(File.pathSeparator, client() + File.pathSeparator, ""));
     }
 
-    /** The server. {@code -Pfull} builds it from the commit that the file {@code commit} names. */
+    /** The server. {@code .ci/run} builds it from the commit that the file {@code commit} names. */
     Path server() {
         return ProgramHome.PROGRAMS.resolve("released-servers/" + this + ".jar").toAbsolutePath();
     }

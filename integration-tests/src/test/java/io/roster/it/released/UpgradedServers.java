@@ -42,7 +42,7 @@ final class UpgradedServers implements AutoCloseable {
     /** Starts the released servers, all with the same {@code token.key}. The last one will create the Raft log. */
     void start(ReleasedState state, int count) throws IOException {
         assertThat(state.server())
-                .as("-Pfull builds the released servers; it needs a clone with the whole history")
+                .as(".ci/run builds the released servers; it needs a clone with the whole history")
                 .exists();
         for (int i = 0; i < count; i++) {
             servers.add(new Server(

@@ -1,0 +1,129 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.it.fixture.Packages;
+import io.roster.it.fixture.manual.Document;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * {@code .ci/run} in a repository with three suites. A script stands in for Maven: it notes its calls, writes one report,
+ * and fails, skips or kills the run when a variable names its step.
+ */
+@Tag("packages")
+@Tag("gate")
+class FullRunTest {
+    private static final String MAVEN = """
+            for each; do
+              case $each in package) step=build ;; -Dsurefire.reportNameSuffix=*) step=${each#*=} ;; esac
+            done
+            [ -n "$step" ] || exit 0
+            echo "$step" >>../calls
+            [ "$step" != build ] && [ "$step" != "$EMPTY" ] || exit 0
+            [ "$step" != "$KILL" ] || kill -9 $PPID
+            [ "$step" != "$EDIT" ] || touch edited
+            [ "$step" != "$SKIP" ] || skip='<testcase classname="A" name="skipped"><skipped/></testcase>'
+            mkdir -p target/surefire-reports
+            echo "<testsuite name='A' time='1'><testcase classname='A' name='$step'/>$skip</testsuite>" \\
+              >"target/surefire-reports/TEST-A-$step.xml"
+            [ "$step" != "$FAIL" ]
+            """;
+
+    private static final String EVERYTHING = "build quick gate gate a b c";
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void createRepository() throws Exception {
+        for (String file : List.of(".ci/run", ".ci/report.py", ".ci/results.py", ".gitignore")) {
+            write(file, Files.readString(Document.ROOT.resolve(file)));
+        }
+        write(".ci/suites", "a 1 cds helm,node first\nb 1 cds - second\nc 1 full xds third\n");
+        write(".ci/install", "#!/bin/sh\n");
+        write(".ci/lint", "#!/bin/sh\n");
+        write("integration-tests/released/0.3/commit", "");
+        write("integration-tests/src/test/build-programs", "#!/bin/sh\necho \"programs: [$*]\"\n");
+        write("mvnw", "#!/bin/sh\n" + MAVEN);
+        shell("git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm first")
+                .succeeded();
+    }
+
+    @Test
+    void aKilledRunContinuesWhereItStopped() throws Exception {
+        assertThat(shell("KILL=b .ci/run --full").exitCode()).isNotZero();
+        String commit = shell("git rev-parse --short=8 HEAD").succeeded().strip();
+        assertThat(shell(".ci/run --status").succeeded())
+                .containsPattern("\na +" + commit + " .* s +this code")
+                .containsPattern("\nb +never");
+
+        assertThat(stepsOf("git clean -qfdx && .ci/run --full")).isEqualTo("build b c");
+        assertThat(stepsOf(".ci/run --full")).isEmpty();
+        assertThat(stepsOf(".ci/run")).as("the gate never skips").isEqualTo("build quick gate gate");
+    }
+
+    @Test
+    void otherCodeAnotherJdkOrOtherOptionsRunEverythingAgain() throws Exception {
+        write("../jdk/bin/java", "#!/bin/sh\necho openjdk 99\n");
+        assertThat(stepsOf(".ci/run --full")).isEqualTo(EVERYTHING);
+
+        assertThat(stepsOf(".ci/run --full -Droster.seed=2")).isEqualTo(EVERYTHING);
+        assertThat(stepsOf(".ci/run --pre-release b")).isEqualTo("build b");
+        assertThat(stepsOf(".ci/run --pre-release")).isEqualTo("build quick gate gate a c");
+        assertThat(stepsOf("JAVA_HOME=../jdk .ci/run --full")).isEqualTo(EVERYTHING);
+        assertThat(stepsOf("touch untracked && .ci/run --full")).isEqualTo(EVERYTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FAIL=b", "EMPTY=b", "SKIP=b CI=true"})
+    void aFailureOutweighsAnEarlierPassAndStopsNoOtherSuite(String fault) throws Exception {
+        shell(".ci/run b").succeeded();
+
+        assertThat(shell(fault + " .ci/run a b c").exitCode()).isEqualTo(1);
+
+        assertThat(shell(".ci/run --status").succeeded()).containsPattern("\nb .*FAILED");
+        assertThat(stepsOf(".ci/run --full")).isEqualTo("build quick gate gate b");
+    }
+
+    @Test
+    void aSuiteThatRanWhileFilesChangedHasNoResult() throws Exception {
+        shell("EDIT=c .ci/run --full").succeeded();
+
+        assertThat(stepsOf("rm edited && .ci/run --full")).isEqualTo("build c");
+    }
+
+    @Test
+    void aSuiteGetsOnlyItsOwnPrograms() throws Exception {
+        assertThat(shell(".ci/run a b").succeeded().lines())
+                .filteredOn(line -> line.startsWith("programs: "))
+                .containsExactly("programs: [helm node]", "programs: []");
+    }
+
+    /** The calls of Maven by a script that must succeed. */
+    private String stepsOf(String script) throws Exception {
+        Path calls = Files.writeString(folder.resolve("calls"), "");
+        shell(script).succeeded();
+        return String.join(" ", Files.readAllLines(calls));
+    }
+
+    private Packages.Result shell(String script) throws Exception {
+        return Packages.run(folder, "unset CI; export GIT_CONFIG_GLOBAL=/dev/null; cd repository; " + script);
+    }
+
+    private void write(String name, String content) throws IOException {
+        Path file = folder.resolve("repository").resolve(name).normalize();
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, content).toFile().setExecutable(true)).isTrue();
+    }
+}
