@@ -4,7 +4,6 @@ package io.roster.server.cluster.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.net.InetAddresses;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -12,6 +11,7 @@ import io.roster.proto.cluster.v1.DurableLogGrpc;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.server.cluster.member.Member;
+import io.roster.server.fixture.Loopback;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,7 +26,7 @@ class MovedMemberTest {
     @ParameterizedTest
     @ValueSource(longs = {40, -40})
     void callsGoToTheNewRunWhateverItsClockShows(long days) throws IOException {
-        Server moved = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddresses.forString("127.0.0.3"), 0))
+        Server moved = NettyServerBuilder.forAddress(new InetSocketAddress(Loopback.address("127.0.0.3"), 0))
                 .addService(new DurableLogGrpc.DurableLogImplBase() {
                     @Override
                     public void call(LogCall call, StreamObserver<LogAnswer> response) {

@@ -10,6 +10,7 @@ import io.roster.proto.v1.DependencyNode;
 import io.roster.proto.v1.GetDependenciesRequest;
 import io.roster.proto.v1.GetDependenciesResponse;
 import io.roster.proto.v1.Hello;
+import io.roster.server.fixture.Loopback;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.NacosPeer;
 import io.roster.server.fixture.client.Peer;
@@ -198,7 +199,7 @@ class DependenciesTest extends Sites {
 
     /** Subscribes as a Nacos 1.x client does. {@link #awaitEdges} sends the polls. */
     private void subscribe(Site site, String service, String ip, String more) throws IOException {
-        int port = opened(new DatagramSocket(new InetSocketAddress(PROXY, 0))).getLocalPort();
+        int port = opened(new DatagramSocket(new InetSocketAddress(Loopback.address(PROXY), 0))).getLocalPort();
         polls.add(() -> assertThat(nacos(
                         site, "GET /nacos/v1/ns/instance/list?clientIP=" + ip + "&udpPort=" + port + more, service))
                 .contains("hosts"));

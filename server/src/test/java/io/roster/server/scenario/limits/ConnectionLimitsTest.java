@@ -22,6 +22,7 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.RosterServer;
+import io.roster.server.fixture.Loopback;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -227,7 +228,7 @@ class ConnectionLimitsTest {
     private Socket connect(int port, String from) throws IOException {
         Socket socket = new Socket();
         open.add(socket);
-        socket.bind(new InetSocketAddress(from, 0));
+        socket.bind(new InetSocketAddress(Loopback.address(from), 0));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return socket;
     }

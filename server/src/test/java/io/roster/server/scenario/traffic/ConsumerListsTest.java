@@ -16,6 +16,7 @@ import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.UndrainRequest;
+import io.roster.server.fixture.Loopback;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.Program;
 import io.roster.server.fixture.server.Site;
@@ -45,7 +46,7 @@ class ConsumerListsTest extends Sites {
     /** The body of the response to a request from a host. */
     private static String http(Site site, String from, String request, String... headers) throws IOException {
         try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), site.port(), InetAddresses.forString(from), 0)) {
+                new Socket(InetAddress.getLoopbackAddress(), site.port(), Loopback.address(from), 0)) {
             socket.setSoTimeout(60_000);
             List<String> lines =
                     new ArrayList<>(List.of(request + " HTTP/1.1", "Host: 127.0.0.1", "Connection: close"));

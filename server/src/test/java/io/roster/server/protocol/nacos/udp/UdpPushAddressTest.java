@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.fixture.Loopback;
 import io.roster.server.protocol.nacos.http.HttpServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
@@ -22,8 +23,7 @@ class UdpPushAddressTest {
     void datagramsAreSentToTheAddressOfTheConnection() throws IOException {
         try (HttpServer server = HttpServer.start(Map.of(Setting.STARTUP_GRACE, 0));
                 DatagramSocket requester = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                DatagramSocket victim = new DatagramSocket(
-                        requester.getLocalPort(), InetAddress.getByAddress(new byte[] {127, 0, 0, 2}))) {
+                DatagramSocket victim = new DatagramSocket(requester.getLocalPort(), Loopback.address("127.0.0.2"))) {
             requester.setSoTimeout(60_000);
             victim.setSoTimeout(50);
             server.get("/v1/ns/instance/list?serviceName=s&clientIP=127.0.0.2&udpPort=" + requester.getLocalPort());
