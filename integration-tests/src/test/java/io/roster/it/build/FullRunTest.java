@@ -124,6 +124,7 @@ class FullRunTest {
     private void write(String name, String content) throws IOException {
         Path file = folder.resolve("repository").resolve(name).normalize();
         Files.createDirectories(file.getParent());
-        assertThat(Files.writeString(file, content).toFile().setExecutable(true)).isTrue();
+        assertThat(Files.writeString(file, content).toFile().setExecutable(true))
+                .isTrue();
     }
 }

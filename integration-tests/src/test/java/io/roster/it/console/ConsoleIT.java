@@ -83,16 +83,7 @@ class ConsoleIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "chinese",
-                "navigation",
-                "commands",
-                "configs",
-                "live",
-                "hostile",
-                "held",
-                "overview",
-                "traffic"
+            strings = {"chinese", "navigation", "commands", "configs", "live", "hostile", "held", "overview", "traffic"
             })
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {

@@ -46,11 +46,8 @@ final class ClusterRecorder {
                 operator.require(request);
             }
             revokeALogin(operator);
-            try (RosterClient canary = cluster.servers()
-                    .get(0)
-                    .client()
-                    .token(ReleasedState.TOKEN)
-                    .build()) {
+            try (RosterClient canary =
+                    cluster.servers().get(0).client().token(ReleasedState.TOKEN).build()) {
                 startARollout(operator, canary);
                 operator.require("roster.v1.Operator/AddMember {member:'" + RecordedCluster.ADDED_MEMBER + "'}");
                 for (int member = 0; member < cluster.servers().size(); member++) {

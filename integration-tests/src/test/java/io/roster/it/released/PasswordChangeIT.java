@@ -4,18 +4,13 @@ package io.roster.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
-import io.roster.it.fixture.cluster.ClusterProcesses;
 import io.roster.it.fixture.nacos.NacosVersion;
 import io.roster.it.fixture.server.RosterProcess;
-import io.roster.it.fixture.server.ServerProgram;
-import io.roster.server.config.secret.SecretKeys;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

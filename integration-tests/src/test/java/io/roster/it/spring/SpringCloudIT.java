@@ -31,7 +31,8 @@ public class SpringCloudIT {
 
     static final String SPRING_BOOT_4 = "spring-program";
 
-    public static final String[] CONSUMER = {"--server.port=0", "--spring.cloud.nacos.discovery.register-enabled=false"};
+    public static final String[] CONSUMER = {"--server.port=0", "--spring.cloud.nacos.discovery.register-enabled=false"
+    };
 
     /** Spring Boot 4 and 3. */
     @ParameterizedTest

@@ -22,7 +22,6 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
-import io.roster.server.config.ConfigStore;
 import io.roster.server.config.Rollout.Criteria;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;

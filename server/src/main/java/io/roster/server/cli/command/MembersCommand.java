@@ -10,8 +10,6 @@ import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.text.Text;
 import java.io.PrintWriter;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** The command {@code members}. */

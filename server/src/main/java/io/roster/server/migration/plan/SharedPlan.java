@@ -288,9 +288,7 @@ public final class SharedPlan {
                 log.warn("the response of {} about the migration cannot be read", server, malformed);
             }
         });
-        answers.values().stream()
-                .filter(MoveAnswer::hasPlan)
-                .forEach(answer -> accept(answer.getPlan()));
+        answers.values().stream().filter(MoveAnswer::hasPlan).forEach(answer -> accept(answer.getPlan()));
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;

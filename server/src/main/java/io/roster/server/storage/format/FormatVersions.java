@@ -9,7 +9,6 @@ import com.google.protobuf.MessageOrBuilder;
 import io.roster.proto.storage.v1.Durable;
 import io.roster.proto.storage.v1.Snapshot;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -43,7 +43,13 @@ class LauncherTest {
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         attributes.put(Attributes.Name.MAIN_CLASS, PrintOptions.class.getName());
-        attributes.put(Attributes.Name.CLASS_PATH, PrintOptions.class.getProtectionDomain().getCodeSource().getLocation().toString());
+        attributes.put(
+                Attributes.Name.CLASS_PATH,
+                PrintOptions.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toString());
         new JarOutputStream(Files.newOutputStream(home.resolve("roster-server.jar")), manifest).close();
         Files.createFile(home.resolve("roster-server.jsa"));
     }
@@ -102,7 +108,9 @@ class LauncherTest {
         "_JAVA_OPTIONS,-XX:+UseParallelGC"
     })
     void aCommandStartsWithTheCollectorOfTheEnvironment(String variable, String collector) throws Exception {
-        assertThat(run("status", Map.of(variable, collector))).contains(collector).doesNotContain("-XX:+UseG1GC");
+        assertThat(run("status", Map.of(variable, collector)))
+                .contains(collector)
+                .doesNotContain("-XX:+UseG1GC");
     }
 
     @Test
@@ -111,9 +119,7 @@ class LauncherTest {
         assertThat(manager.toFile().setExecutable(true)).isTrue();
         Files.createSymbolicLink(home.resolve("java"), manager);
         Map<String, String> variables = Map.of(
-                "JAVA_HOME", "",
-                "JDK", System.getProperty("java.home"),
-                "PATH", home + ":" + System.getenv("PATH"));
+                "JAVA_HOME", "", "JDK", System.getProperty("java.home"), "PATH", home + ":" + System.getenv("PATH"));
 
         assertThat(run("status", variables)).contains("-XX:+UseG1GC");
     }

@@ -199,7 +199,8 @@ class DependenciesTest extends Sites {
 
     /** Subscribes as a Nacos 1.x client does. {@link #awaitEdges} sends the polls. */
     private void subscribe(Site site, String service, String ip, String more) throws IOException {
-        int port = opened(new DatagramSocket(new InetSocketAddress(Loopback.address(PROXY), 0))).getLocalPort();
+        int port = opened(new DatagramSocket(new InetSocketAddress(Loopback.address(PROXY), 0)))
+                .getLocalPort();
         polls.add(() -> assertThat(nacos(
                         site, "GET /nacos/v1/ns/instance/list?clientIP=" + ip + "&udpPort=" + port + more, service))
                 .contains("hosts"));

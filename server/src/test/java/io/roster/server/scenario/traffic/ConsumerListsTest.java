@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.net.InetAddresses;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.Hello;
@@ -45,8 +44,7 @@ class ConsumerListsTest extends Sites {
 
     /** The body of the response to a request from a host. */
     private static String http(Site site, String from, String request, String... headers) throws IOException {
-        try (Socket socket =
-                new Socket(InetAddress.getLoopbackAddress(), site.port(), Loopback.address(from), 0)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port(), Loopback.address(from), 0)) {
             socket.setSoTimeout(60_000);
             List<String> lines =
                     new ArrayList<>(List.of(request + " HTTP/1.1", "Host: 127.0.0.1", "Connection: close"));

@@ -80,7 +80,8 @@ final class NacosSession implements OutboundStream {
     private volatile boolean isReplaced;
 
     NacosSession(
-            SessionParts parts, SharedSessionState shared,
+            SessionParts parts,
+            SharedSessionState shared,
             NacosConnection connection,
             ConnectionBasedClient client,
             ConnectionStart start,
@@ -392,7 +393,12 @@ final class NacosSession implements OutboundStream {
         } else {
             // The client drops a replaced connection right after closing its stream, so the server may see either.
             grace.onStreamEnded(
-                    client, reason, loop, REDO_MS, () -> shared.nextConnections().isAwaited(client, start), message);
+                    client,
+                    reason,
+                    loop,
+                    REDO_MS,
+                    () -> shared.nextConnections().isAwaited(client, start),
+                    message);
         }
         boolean hasLeft = isReplaced || connection.isClosedByClient();
         ListenerSession.End ending = ending(reason);

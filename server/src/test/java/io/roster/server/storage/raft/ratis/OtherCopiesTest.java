@@ -125,9 +125,7 @@ class OtherCopiesTest {
 
         running.remove("c:1");
         copies.ask();
-        assertThat(copies.clusterVersion())
-                .as("c may return with its version")
-                .isEqualTo(4);
+        assertThat(copies.clusterVersion()).as("c may return with its version").isEqualTo(4);
 
         running.put("c:1", version(5));
         copies.ask();
