@@ -92,7 +92,7 @@ class ClusterClientsIT {
         ExternalProgram books =
                 started(SpringCloudIT.application(List.of(), servers(0), "books", "--server.port=" + port));
         ExternalProgram shop =
-                started(SpringCloudIT.application(List.of(), servers(1), "shop", SpringCloudIT.CONSUMER));
+                started(SpringCloudIT.application(List.of(), servers(1), "shop", SpringCloudIT.consumer()));
         String[] addresses = servers(2).split(",", 2);
         String registry = "nacos://" + addresses[0] + "?register-mode=instance&backup=" + addresses[1];
         ExternalProgram provider =

@@ -54,8 +54,8 @@ class RollingRestartIT {
                         way.port() - 1_000,
                         name,
                         "--calls=orders",
-                        SpringCloudIT.CONSUMER[0],
-                        SpringCloudIT.CONSUMER[1]));
+                        SpringCloudIT.consumer()[0],
+                        SpringCloudIT.consumer()[1]));
             }
             first.forEach(this::awaitCalled);
             way.delay(DELAY_MS);

@@ -31,8 +31,10 @@ public class SpringCloudIT {
 
     static final String SPRING_BOOT_4 = "spring-program";
 
-    public static final String[] CONSUMER = {"--server.port=0", "--spring.cloud.nacos.discovery.register-enabled=false"
-    };
+    /** The arguments of an application that only calls others. */
+    public static String[] consumer() {
+        return new String[] {"--server.port=0", "--spring.cloud.nacos.discovery.register-enabled=false"};
+    }
 
     /** Spring Boot 4 and 3. */
     @ParameterizedTest
@@ -43,7 +45,7 @@ public class SpringCloudIT {
         try (TestServer server = TestServer.start("--startup-grace", "0");
                 ExternalProgram stopped = application(program, server, "orders", "--server.port=" + one);
                 ExternalProgram killed = application(program, server, "orders", "--server.port=" + two);
-                ExternalProgram shop = application(program, server, "shop", CONSUMER)) {
+                ExternalProgram shop = application(program, server, "shop", consumer())) {
             List.of(stopped, killed, shop)
                     .forEach(each -> await().atMost(Timeouts.PROCESS).until(() -> each.hasPrinted("STARTED")));
             awaitInstances(shop, one, two);
@@ -68,7 +70,7 @@ public class SpringCloudIT {
             orders.kill();
             // Another program listens there without registering: the instance passes its health checks again.
             try (ServerSocket successor = listen(port);
-                    ExternalProgram shop = application(server, "shop", CONSUMER)) {
+                    ExternalProgram shop = application(server, "shop", consumer())) {
                 assertThat(successor.isBound()).isTrue();
                 await().atMost(Timeouts.PROCESS).until(() -> shop.hasPrinted("STARTED"));
                 awaitInstances(shop, port);
@@ -82,7 +84,7 @@ public class SpringCloudIT {
         int port = TestServer.freePorts();
         try (TestServer server = TestServer.start(secured.options());
                 ExternalProgram orders = application(server, secured, "orders", "--server.port=" + port);
-                ExternalProgram shop = application(server, secured, "shop", CONSUMER)) {
+                ExternalProgram shop = application(server, secured, "shop", consumer())) {
             List.of(orders, shop)
                     .forEach(each -> await().atMost(Timeouts.PROCESS).until(() -> each.hasPrinted("STARTED")));
             awaitInstances(shop, port);
