@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.released.ReleasedState.Call;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,25 +116,20 @@ class RollingUpgradeIT {
         assertThatOverridesApply(2);
     }
 
-    @ParameterizedTest
-    @MethodSource("olderClusters")
-    void anOlderClusterRejectsARollingUpgradeAndIsReplacedThroughThePreviousRelease(ReleasedState state)
-            throws Exception {
-        servers.start(state, 3);
+    @Test
+    void eachOlderClusterRejectsARollingUpgradeAndIsReplacedReleaseByRelease() throws Exception {
+        servers.start(FIRST_WITH_CLUSTERS, 3);
         createLog();
         overrideInstances();
         awaitLogOnAll();
+        List<ReleasedState> releases = ReleasedState.with("backup");
+        List<ReleasedState> later = releases.subList(1, releases.size());
 
-        assertThatThrownBy(() -> servers.upgrade(0)).hasMessageContainingAll(BOTH_WAYS.toArray(String[]::new));
-        assertThat(servers.data(0).resolve("before-upgrade.backup")).doesNotExist();
-        assertThatItWorks(1, publication("beside-the-rejected", "1"));
-
-        // Release 0.4 runs beside all older ones, and each later release only beside the one before it.
-        List<ReleasedState> releases = ReleasedState.all();
-        int next = Math.max(releases.indexOf(state) + 1, releases.indexOf(ReleasedState.of("0.4")));
-        for (ReleasedState release : releases.subList(next, releases.size())) {
+        for (ReleasedState next : later) {
+            assertThatTodaysServerIsRejected();
+            assertThatItWorks(1, publication("before-" + next, "1"));
             for (int i = 0; i < servers.size(); i++) {
-                servers.replace(i, release);
+                servers.replace(i, next);
                 servers.awaitConnections();
                 awaitLogOnAll();
             }
@@ -142,9 +138,20 @@ class RollingUpgradeIT {
             servers.upgrade(i);
             awaitLogOnAll();
         }
+
         assertThatEachServerPublishes("all-new");
-        assertThatItWorks(0, "GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected");
+        for (ReleasedState each : later) {
+            assertThatItWorks(0, "GET /nacos/v1/cs/configs?group=G&dataId=before-" + each);
+        }
         assertThatOverridesApply(2);
+    }
+
+    /** It exits before it opens the data, and so writes no backup. */
+    private void assertThatTodaysServerIsRejected() throws IOException {
+        Path backup = servers.data(0).resolve("before-upgrade.backup");
+        Files.deleteIfExists(backup);
+        assertThatThrownBy(() -> servers.upgrade(0)).hasMessageContainingAll(BOTH_WAYS.toArray(String[]::new));
+        assertThat(backup).doesNotExist();
     }
 
     @ParameterizedTest
