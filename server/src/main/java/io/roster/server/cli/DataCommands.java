@@ -91,7 +91,7 @@ final class DataCommands {
      * @throws ConfigException if the data or the file cannot be used
      */
     static void run(CommandLine.ParseResult command) {
-        Logging.start(Level.WARN);
+        Logging.start(Level.WARN, System.err);
         String given = command.matchedOptionValue(DATA_DIR, "");
         Path data = ServerConfig.of(Map.of(Setting.DATA_DIR, given)).dataDirectory();
         DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

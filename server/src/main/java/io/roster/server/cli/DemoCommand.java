@@ -49,7 +49,7 @@ final class DemoCommand {
         int port = ServerConfig.of(chosen == null ? Map.of() : Map.of(Setting.PORT, chosen))
                 .port();
         // The shop's failures are intended, so warnings would only hide the welcome.
-        Logging.start(Level.ERROR);
+        Logging.start(Level.ERROR, System.err);
         NettyProperties.set();
         Demo demo = new Demo();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(demo, err)));

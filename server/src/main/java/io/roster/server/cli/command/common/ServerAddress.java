@@ -130,7 +130,7 @@ public record ServerAddress(
     }
 
     ManagedChannel overGrpc() {
-        Logging.start(Level.ERROR);
+        Logging.start(Level.ERROR, System.err);
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + hostPort)
                 // A stream would otherwise wait forever for a server that has vanished.
                 .keepAliveTime(20, TimeUnit.SECONDS)
