@@ -27,11 +27,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The web console in a real browser. The scenarios are in {@code src/test/js/console/}. */
 @Tag("console")
+@Execution(ExecutionMode.CONCURRENT)
 class ConsoleIT {
 
     /** Screenshots are kept here, for people. */

@@ -71,7 +71,10 @@ class CostlyContentsIT {
         Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
         server = RosterProcess.startOn(
                 RosterProcess.freePorts(),
-                Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4 -Xmx" + System.getProperty("roster.heap", "256m")),
+                Map.of(
+                        "_JAVA_OPTIONS",
+                        "-XX:TieredStopAtLevel=4 -Xms%1$s -Xmx%1$s"
+                                .formatted(System.getProperty("roster.heap", "256m"))),
                 "--users",
                 users.toString(),
                 "--secret-keys",

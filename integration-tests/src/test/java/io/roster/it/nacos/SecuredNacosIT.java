@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.it.fixture.nacos.NacosProgram;
 import io.roster.it.fixture.nacos.NacosVersion;
 import io.roster.it.fixture.security.Secured;
-import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.TestServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ class SecuredNacosIT {
     @ParameterizedTest
     @MethodSource("io.roster.it.fixture.nacos.NacosVersion#representatives")
     void anUnmodifiedClientPassesAllItsScenarios(NacosVersion version, @TempDir Path data) throws Exception {
-        try (RosterProcess server = RosterProcess.start(options(version, data, "--startup-grace", "0"))) {
+        try (TestServer server = TestServer.start(options(version, data, "--startup-grace", "0"))) {
             secured.openLog(server, version.speaksTls());
             passes(version, server, "deployer", Secured.PASSWORD, version.scenarios());
         }
@@ -51,7 +51,7 @@ class SecuredNacosIT {
     @ParameterizedTest
     @MethodSource("io.roster.it.fixture.nacos.NacosVersion#representatives")
     void aClientHasThePermissionsOfItsUserOnly(NacosVersion version, @TempDir Path data) throws Exception {
-        try (RosterProcess server = RosterProcess.start(options(version, data))) {
+        try (TestServer server = TestServer.start(options(version, data))) {
             passes(version, server, "developer", Secured.PASSWORD, "granted");
             passes(version, server, "developer", "wrong", "wrong-password");
         }
@@ -61,18 +61,16 @@ class SecuredNacosIT {
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void heartbeatsKeepAnInstanceHealthyBeyondTheTimeout(@TempDir Path data) throws Exception {
-        try (RosterProcess server = RosterProcess.start(secured.options(data))) {
+        try (TestServer server = TestServer.start(secured.options(data))) {
             passes(NacosVersion.V1_4_8, server, "deployer", Secured.PASSWORD, "heartbeats");
         }
     }
 
     private static void passes(
-            NacosVersion version, RosterProcess server, String user, String password, String... scenarios)
+            NacosVersion version, TestServer server, String user, String password, String... scenarios)
             throws Exception {
         try (NacosProgram program = NacosProgram.start(version, server.port(), secured, user, password, scenarios)) {
-            assertThat(program.passes())
-                    .as("%s %s", program.output(), server.output())
-                    .isTrue();
+            assertThat(program.passes()).as("%s", program.output()).isTrue();
         }
     }
 

@@ -13,7 +13,7 @@ import org.awaitility.core.ThrowingRunnable;
 /** Waits for a named condition in the thread of the scenario. Long waits poll slowly, since a poll may call all servers. */
 final class Wait {
 
-    private static final long LONGEST_POLL_MS = 500;
+    private static final long LONGEST_POLL_MS = 250;
 
     private Wait() {}
 
