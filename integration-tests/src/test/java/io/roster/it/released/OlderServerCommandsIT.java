@@ -82,7 +82,7 @@ class OlderServerCommandsIT {
                     .contains("the server is too old for --rollout");
             assertThat(run(old, "rollout start a.yaml " + file + " --fail-if=up==0", 1))
                     .contains("a server may be too old for --fail-if");
-            assertThat(run(old, "config apply " + folder + " --dry-run", 0)).contains("1 change to apply");
+            assertThat(run(old, "config apply " + folder + " --dry-run", 3)).contains("1 change to apply");
         }
     }
 
