@@ -52,8 +52,12 @@ def present_jdk() -> str:
     """Names the Java on PATH, which runs isolated tests, and the one in JAVA_HOME, which runs Maven."""
     home = os.environ.get("JAVA_HOME")
     commands = ["java", f"{home}/bin/java"] if home else ["java"]
-    versions = [subprocess.getoutput(f'"{java}" --full-version') for java in commands if shutil.which(java)]
+    versions = [version_of(java) for java in commands if shutil.which(java)]
     return ", ".join(sorted(set(versions)))
+
+
+def version_of(java: str) -> str:
+    return subprocess.run([java, "--full-version"], capture_output=True, text=True, check=False).stdout.strip()
 
 
 def results_of(suite: str) -> list[Result]:
@@ -77,10 +81,13 @@ def record(suite: str, code: str, options: str, seconds: str, exit_code: str, *s
     date = time.strftime("%Y-%m-%d %H:%M")
     skipped = len(reports.unexpected_skips())
     result = Result(suite, code, present_jdk(), options, commit, date, int(seconds), has_passed, skipped)
-    FILE.parent.mkdir(parents=True, exist_ok=True)
-    with FILE.open("a", encoding="utf-8") as file:
-        # The line break comes first, so that a cut line does not take this one with it.
-        file.write("\n" + json.dumps(result._asdict()))
+    try:
+        FILE.parent.mkdir(parents=True, exist_ok=True)
+        with FILE.open("a", encoding="utf-8") as file:
+            # The line break comes first, so that a cut line does not take this one with it.
+            file.write("\n" + json.dumps(result._asdict()))
+    except OSError as failure:
+        print(f"The result of {suite} is not kept: {failure}")
     return int(not has_passed)
 
 

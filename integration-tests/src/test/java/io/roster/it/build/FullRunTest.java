@@ -52,7 +52,7 @@ class FullRunTest {
         }
         write(".ci/suites", "a 1 cds helm,node first\nb 1 cds - second\nc 1 full xds third\n");
         write(".ci/install", "#!/bin/sh\n");
-        write(".ci/lint", "#!/bin/sh\n");
+        write(".ci/lint", "#!/bin/sh\n[ \"$FAIL\" != lint ]\n");
         write("integration-tests/released/0.3/commit", "");
         write("integration-tests/src/test/build-programs", "#!/bin/sh\necho \"programs: [$*]\"\n");
         write("mvnw", "#!/bin/sh\n" + MAVEN);
@@ -101,6 +101,20 @@ class FullRunTest {
         shell("EDIT=c .ci/run --full").succeeded();
 
         assertThat(stepsOf("rm edited && .ci/run --full")).isEqualTo("build c");
+    }
+
+    @Test
+    void aFailedCheckIsAFailureOfTheGate() throws Exception {
+        shell(".ci/run --full").succeeded();
+
+        assertThat(shell("FAIL=lint .ci/run").exitCode()).isEqualTo(1);
+
+        assertThat(stepsOf(".ci/run --full")).isEqualTo("build quick gate gate");
+    }
+
+    @Test
+    void anUnwritableCacheFailsNoSuite() throws Exception {
+        assertThat(shell("XDG_CACHE_HOME=/dev/null .ci/run b").succeeded()).contains("is not kept");
     }
 
     @Test
