@@ -15,7 +15,6 @@ import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -132,26 +131,27 @@ final class ClientConfigs implements Configs, AsyncConfigs {
                 return;
             }
             cache.onReceived(name);
-            // A subscription saves only what its listeners have applied.
-            if (!subscriptions.isSubscribed(name)) {
-                cache.save(name, version);
-            }
+            subscriptions.onRead(name, version);
             answer().complete(ConfigMessages.config(version));
         }
 
         @Override
+        protected void answerFromMemory() {
+            Configuration watched = subscriptions.fallback(name);
+            if (watched != null) {
+                answer().complete(ConfigMessages.config(watched));
+            }
+        }
+
+        @Override
         protected void answerFromCache(Runnable then) {
-            cache.load(
-                    name,
-                    this,
-                    saved -> answer().complete(ConfigMessages.config(
-                            Objects.requireNonNullElse(subscriptions.appliedCanary(name), saved))),
-                    then);
+            cache.load(name, this, saved -> answer().complete(ConfigMessages.config(saved)), then);
         }
 
         @Override
         protected void onDenied() {
             cache.onDenied(name);
+            subscriptions.onReadDenied(name);
         }
 
         @Override

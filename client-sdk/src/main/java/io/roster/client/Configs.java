@@ -10,7 +10,11 @@ import java.util.Optional;
  * for the client's timeout, and throw {@link RosterException}.
  */
 public interface Configs {
-    /** A configuration as the server has it now; empty if there is none. See also {@link #cacheAge}. */
+    /**
+     * A configuration as the server has it now; empty if there is none. If no server responds and this client watches
+     * the configuration, it returns the last version that no listener has rejected, unless a server has denied access
+     * since. Without a connection, it does so at once. See also {@link #cacheAge}.
+     */
     Optional<Config> get(ConfigName name);
 
     /** {@link #get(ConfigName)} in the default group. */

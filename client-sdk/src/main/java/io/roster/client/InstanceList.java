@@ -50,7 +50,10 @@ public final class InstanceList extends AbstractList<Instance> implements Random
         return new InstanceList(instances, stale, time);
     }
 
-    /** How long ago this list was saved, if it is from the {@linkplain RosterClientBuilder#localCache local cache}. */
+    /**
+     * How long ago this list was saved, if it is from an earlier lookup or from the {@linkplain
+     * RosterClientBuilder#localCache local cache}.
+     */
     public Optional<Duration> cacheAge() {
         return Optional.ofNullable(savedAt).map(Saved::age);
     }

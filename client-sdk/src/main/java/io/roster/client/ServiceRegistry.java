@@ -86,6 +86,10 @@ public interface ServiceRegistry {
     /**
      * The list of a service. If this client is subscribed to the whole list ({@link View#ALL}), it returns the last known list
      * at once, also without a connection; otherwise it asks the server. An unknown service has an empty list.
+     *
+     * <p>If no server responds, it returns the result of the last lookup, marked {@linkplain InstanceList#isStale
+     * stale}, unless a server has denied access since. Without a connection, it does so at once. The client keeps the
+     * most recently used lists for this: at most 1,000, with 100,000 instances in total.
      */
     InstanceList getAllInstances(ServiceName service);
 
@@ -107,7 +111,7 @@ public interface ServiceRegistry {
 
     /**
      * The next healthy instance by smooth weighted round robin: over time each instance is returned as often as its weight
-     * says. Empty if there is none.
+     * says. Empty if there is none. It chooses from {@link #getAllInstances(ServiceName)}, also during an outage.
      */
     Optional<Instance> selectOneHealthyInstance(ServiceName service);
 

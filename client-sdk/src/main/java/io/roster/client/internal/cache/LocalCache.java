@@ -3,6 +3,7 @@
 package io.roster.client.internal.cache;
 
 import com.google.protobuf.MessageLite;
+import io.roster.client.InstanceList;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
 import java.io.IOException;
@@ -25,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a client has received on disk. The loop calls it and never waits: one thread does all file operations, in
- * the order of the calls. A failed operation is only logged.
+ * Keeps what a client has received on disk, and recent lookups in memory. The loop calls it and never waits: one thread
+ * does all file operations, in the order of the calls. A failed operation is only logged.
  */
 public final class LocalCache {
     private static final Logger log = LoggerFactory.getLogger(LocalCache.class);
@@ -60,6 +61,9 @@ public final class LocalCache {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
+    /** Loop only. It is used also without a directory, and denials apply to it as to the files. */
+    private final RecentLists recentLists = new RecentLists();
+
     /** Loop only. The next write of each file; at most {@link CacheDirectory#MAX_FILES}. */
     private final Map<String, FileOperation> unwritten = new HashMap<>();
 
@@ -82,7 +86,7 @@ public final class LocalCache {
     private boolean hasWarned;
 
     /**
-     * @param directory only for these servers, this namespace and this user; null turns the cache off
+     * @param directory only for these servers, this namespace and this user; null means no files
      */
     public LocalCache(EventLoop loop, @Nullable Path directory, String application) {
         this.loop = loop;
@@ -92,6 +96,16 @@ public final class LocalCache {
 
     public boolean isEnabled() {
         return directory != null;
+    }
+
+    /** Keeps a list in memory. Returns false if a newer one is known. */
+    public boolean keepInMemory(CacheKey<?> key, long epoch, long revision, InstanceList list) {
+        return recentLists.put(key, epoch, revision, list.cachedAt(Instant.now()));
+    }
+
+    /** The list in memory, marked stale; null if there is none. */
+    public @Nullable InstanceList fromMemory(CacheKey<?> key) {
+        return recentLists.get(key);
     }
 
     /**
@@ -188,12 +202,14 @@ public final class LocalCache {
 
     /** A server has denied access to a subject. */
     public void onDenied(CacheKey<?> key) {
+        recentLists.removeSubject(key.subject());
         delete(key.filePrefix());
     }
 
     /** A server has denied the client access. */
     public void onDenied() {
         isDenied = true;
+        recentLists.clear();
         delete("");
     }
 

@@ -43,6 +43,7 @@ final class ConfigSubscription {
     private final Map<String, String> labels;
     private final Backoff backoff;
     private final ConfigCache cache;
+    private final FallbackVersion fallback = new FallbackVersion();
     private final List<ConfigMailbox> mailboxes = new ArrayList<>();
     private final List<Consumer<@Nullable RosterException>> waiting = new ArrayList<>();
 
@@ -178,6 +179,7 @@ final class ConfigSubscription {
         Configuration config = withKnownContent(event.getConfig());
         if (event.getResync()) {
             revision = 0;
+            fallback.onResync();
         }
         if (event.hasConfig()) {
             versions++;
@@ -278,11 +280,18 @@ final class ConfigSubscription {
         onOutcome();
     }
 
-    /** The last version from a server if the listeners have applied it, else null. */
+    /** The version for a read that no server answers; null if there is none. */
     @Nullable
-    Configuration applied() {
-        Outcome outcome = latest == null || isFromCache || isDenied ? null : outcome(ConfigMessages.config(latest));
-        return outcome == null || outcome.isRejected() ? null : latest;
+    Configuration fallback() {
+        return fallback.get(revision);
+    }
+
+    void onRead(Configuration version) {
+        fallback.onRead(version);
+    }
+
+    void onReadDenied() {
+        fallback.onDenied();
     }
 
     /** Uses a version from the local cache until a server responds. */
@@ -293,6 +302,7 @@ final class ConfigSubscription {
 
     private void publish(Configuration version) {
         latest = version;
+        fallback.onWatched(version);
         mailboxes.forEach(mailbox -> mailbox.put(version));
         endWaiting(null);
     }
@@ -311,6 +321,7 @@ final class ConfigSubscription {
         if (outcome == null) {
             return;
         }
+        fallback.onOutcome(version, outcome);
         if (outcome.isRejected()) {
             cache.onRejected(name, version);
         } else {
@@ -341,6 +352,7 @@ final class ConfigSubscription {
     /** A server has denied access: no further listener gets the version from the local cache. */
     void onDenied() {
         isDenied = true;
+        fallback.onDenied();
         if (isFromCache) {
             latest = null;
         }

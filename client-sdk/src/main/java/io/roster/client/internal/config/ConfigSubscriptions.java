@@ -70,15 +70,28 @@ public final class ConfigSubscriptions {
         });
     }
 
-    public boolean isSubscribed(ConfigName name) {
-        return all.containsKey(name);
+    /** The version of a watched configuration for a read that no server answers; null if there is none. */
+    public @Nullable Configuration fallback(ConfigName name) {
+        ConfigSubscription subscription = all.get(name);
+        return subscription == null ? null : subscription.fallback();
     }
 
-    /** The canary version that a subscription runs on, or null. The local cache never has it. */
-    public @Nullable Configuration appliedCanary(ConfigName name) {
+    /** A server has answered a read. A watched configuration is saved only when its listeners have applied it. */
+    public void onRead(ConfigName name, Configuration version) {
         ConfigSubscription subscription = all.get(name);
-        Configuration applied = subscription == null ? null : subscription.applied();
-        return applied == null || applied.getGray().isEmpty() ? null : applied;
+        if (subscription == null) {
+            cache.save(name, version);
+        } else {
+            subscription.onRead(version);
+        }
+    }
+
+    /** A server has denied a read. */
+    public void onReadDenied(ConfigName name) {
+        ConfigSubscription subscription = all.get(name);
+        if (subscription != null) {
+            subscription.onReadDenied();
+        }
     }
 
     /** A call that needs no request of its own. */

@@ -82,7 +82,8 @@ public final class Lookups {
         }
 
         private void onPart(SnapshotParts parts, Reply reply) {
-            if (answer().isDone() && isSuccess(reply)) {
+            // A late response still updates the cache, or a slow server would never do so.
+            if (answer().isCompletedExceptionally() && isSuccess(reply)) {
                 return;
             }
             try {
@@ -115,8 +116,20 @@ public final class Lookups {
 
         @Override
         protected InstanceList accepted(Reply reply) {
-            cache.save(cacheKey, reply::getSnapshot);
-            return instances(reply.getSnapshot());
+            Snapshot snapshot = reply.getSnapshot();
+            InstanceList list = instances(snapshot);
+            if (cache.keepInMemory(cacheKey, snapshot.getEpoch(), snapshot.getRevision(), list)) {
+                cache.save(cacheKey, () -> snapshot);
+            }
+            return list;
+        }
+
+        @Override
+        protected void answerFromMemory() {
+            InstanceList last = cache.fromMemory(cacheKey);
+            if (last != null) {
+                answer().complete(last);
+            }
         }
 
         @Override

@@ -51,6 +51,9 @@ public abstract class Call<T> {
         return "";
     }
 
+    /** No server can respond now. Completes the call at once if the client has its result in memory. */
+    protected void answerFromMemory() {}
+
     /**
      * No server responds. Completes the call from the local cache, if that has its result.
      *
@@ -101,6 +104,7 @@ public abstract class Call<T> {
         } else if (reply.getCode() == Reply.Code.CODE_UNAVAILABLE) {
             // As from a server that is stopping. The call is sent again on the next session.
             lastError(reply.getMessage());
+            answerFromMemory();
         } else {
             fail(ProtoMapper.exception(operation, reply));
         }

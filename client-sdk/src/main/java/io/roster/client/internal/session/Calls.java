@@ -99,6 +99,7 @@ public final class Calls {
     public void onLost() {
         session = null;
         if (!isClosed) {
+            List.copyOf(pending).forEach(Call::answerFromMemory);
             offlineTimer = loop.schedule(timeoutMs, () -> {
                 isOffline = true;
                 List.copyOf(pending).forEach(call -> call.answerFromCache(() -> {}));
@@ -127,6 +128,9 @@ public final class Calls {
         }
         try {
             call.begin();
+            if (session == null) {
+                call.answerFromMemory();
+            }
             if (session != null && !call.answer().isDone()) {
                 call.sendOn(session);
             } else if (isOffline && !call.answer().isDone()) {
@@ -138,6 +142,7 @@ public final class Calls {
     }
 
     private void timeOut(Call<?> call) {
+        call.answerFromMemory();
         if (!call.answer().isDone()) {
             EventLoop.Timer slowDisk = loop.schedule(CACHE_TIMEOUT_MS, () -> failUnanswered(call));
             call.answerFromCache(() -> {

@@ -267,7 +267,8 @@ public final class Session {
         /** With a newer token the failure is temporary, so the caller repeats the call. */
         private void onRejected(Status status, boolean isRenewed) {
             if (isRenewed) {
-                onEnd.accept(Status.UNAVAILABLE.withDescription(status.getDescription()));
+                // UNAVAILABLE would mean an outage, and a read would be answered from memory.
+                onEnd.accept(Status.CANCELLED.withDescription(status.getDescription()));
             } else {
                 owner.onDenied();
                 onEnd.accept(status);
@@ -278,10 +279,14 @@ public final class Session {
         public void onCompleted() {}
     }
 
+    boolean isInUse() {
+        return state == State.READY && !isRetired;
+    }
+
     /** Runs a task later, unless the session has ended or was replaced by then. */
     void ifInUseAfter(long delayMs, Runnable task) {
         loop.schedule(delayMs, () -> {
-            if (state == State.READY && !isRetired) {
+            if (isInUse()) {
                 task.run();
             }
         });

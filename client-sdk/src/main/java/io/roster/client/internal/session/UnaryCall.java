@@ -38,6 +38,9 @@ public abstract class UnaryCall<T> extends Call<T> {
         if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
             lastError(status.getDescription() + (status.getCause() == null ? "" : " (" + status.getCause() + ')'));
         }
+        if (status.getCode() == Status.Code.UNAVAILABLE && session.isInUse()) {
+            answerFromMemory();
+        }
         session.ifInUseAfter(RETRIES.delayMs(failures++), () -> {
             if (!answer().isDone()) {
                 sendOn(session);

@@ -274,7 +274,16 @@ final class Subscription {
             mailboxes.forEach(mailbox -> mailbox.put(now));
             if (!now.isStale()) {
                 cache.save(cacheKey, () -> ServiceView.toCache(now));
+                updateLookup(now);
             }
+        }
+    }
+
+    /** After the subscription has ended, lookups must not fall back to a list from before it. */
+    private void updateLookup(InstanceList now) {
+        Have have = view.have();
+        if (have != null && cache.fromMemory(cacheKey) != null) {
+            cache.keepInMemory(cacheKey, have.getEpoch(), have.getRevision(), now);
         }
     }
 }
