@@ -31,7 +31,8 @@ record ClientSettings(
         ClientIdentity identity,
         @Nullable Path cacheDirectory,
         boolean cachesSecrets,
-        boolean startsOffline) {
+        boolean startsOffline,
+        boolean subscribesOffline) {
     private static final int MAX_LABELS = 32;
 
     static final long DEFAULT_TIMEOUT_MS = 5_000;

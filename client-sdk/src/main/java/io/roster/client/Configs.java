@@ -65,6 +65,8 @@ public interface Configs {
     /**
      * Subscribes a listener to a configuration, which need not exist yet. The listener receives the content and every change of it,
      * across reconnects, until it is unsubscribed or the client is closed. Subscribing an equal listener again has no effect.
+     *
+     * @see RosterClientBuilder#subscribeOffline
      */
     void subscribe(ConfigName name, ConfigListener listener);
 

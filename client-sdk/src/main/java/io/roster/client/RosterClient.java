@@ -87,7 +87,11 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         ownExecutor = settings.listenerExecutor() == null ? new ListenerThreads(loop) : null;
         Executor listeners = ownExecutor == null ? Objects.requireNonNull(settings.listenerExecutor()) : ownExecutor;
         String namespace = settings.namespace();
-        calls = new Calls(loop, settings.timeoutMs(), () -> serverStatus().summary());
+        calls = new Calls(
+                loop,
+                settings.timeoutMs(),
+                settings.subscribesOffline(),
+                () -> serverStatus().summary());
         cache = new LocalCache(loop, settings.cacheDirectory(), settings.app());
         configCache = new ConfigCache(cache, settings.cachesSecrets());
         answers = new Answers(loop, calls);

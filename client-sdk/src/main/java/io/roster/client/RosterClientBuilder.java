@@ -50,6 +50,7 @@ public final class RosterClientBuilder {
     private @Nullable Path localCache;
     private boolean cachesSecrets;
     private boolean startsOffline;
+    private boolean subscribesOffline;
 
     /** Who the client's certificate says it is; empty without one. */
     private String certificateOwner = "";
@@ -306,6 +307,17 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Lets the application subscribe to services and configurations while no server responds. Instead of throwing
+     * {@link RosterException.Code#TIMEOUT}, {@code subscribe} and {@code watch} then return normally, and the listener
+     * is called when a server responds. They do not wait while the client is {@linkplain RosterClient#isOffline
+     * offline}; see {@link #startOffline}. They still throw if a server has rejected the request or the credentials.
+     */
+    public RosterClientBuilder subscribeOffline() {
+        subscribesOffline = true;
+        return this;
+    }
+
+    /**
      * Makes the client. It connects in the background.
      *
      * @throws RosterException INVALID_ARGUMENT without a server or with a value out of range
@@ -329,7 +341,8 @@ public final class RosterClientBuilder {
                 identity,
                 localCache == null ? null : localCache.resolve(cacheName()),
                 cachesSecrets,
-                startsOffline);
+                startsOffline,
+                subscribesOffline);
     }
 
     private String cacheName() {

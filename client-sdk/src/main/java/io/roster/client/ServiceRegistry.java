@@ -124,6 +124,8 @@ public interface ServiceRegistry {
      * Subscribes a listener to the list of a service, which need not exist yet. The listener receives the list and every change
      * of it, across reconnects, until it is unsubscribed or the client is closed. The first list may arrive after this method
      * has returned. Subscribing an equal listener again has no effect.
+     *
+     * @see RosterClientBuilder#subscribeOffline
      */
     void subscribe(ServiceName service, View view, ServiceListener listener);
 

@@ -54,6 +54,7 @@ record SessionRestorer(
     @Override
     public void onDenied() {
         cache.onDenied();
+        calls.onDenied();
         subscriptions.onDenied();
         configs.onDenied();
     }

@@ -33,6 +33,7 @@ final class RosterClientBuilderTest {
                         new ClientIdentity.Anonymous(),
                         null,
                         false,
+                        false,
                         false));
     }
 
@@ -50,6 +51,7 @@ final class RosterClientBuilderTest {
                 .heartbeats()
                 .cacheSecrets(true)
                 .startOffline()
+                .subscribeOffline()
                 .listenerExecutor(executor)
                 .credentials("deployer", "hunter2")
                 .settings();
@@ -66,6 +68,7 @@ final class RosterClientBuilderTest {
                         executor,
                         new ClientIdentity.Password("deployer", "hunter2"),
                         null,
+                        true,
                         true,
                         true));
         assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");

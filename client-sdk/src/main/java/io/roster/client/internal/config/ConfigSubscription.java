@@ -207,6 +207,8 @@ final class ConfigSubscription {
         String reason = failure.getReason();
         if (latest != null) {
             log.warn("the server cannot decrypt {}; its listeners keep the last content: {}", name, reason);
+        } else {
+            log.warn("the server cannot decrypt {}: {}", name, reason);
         }
         endWaiting(new RosterException(
                 RosterException.Code.FAILED_PRECONDITION, "subscribe to the configuration " + name + ": " + reason));

@@ -145,6 +145,11 @@ public final class ConfigSubscriptions {
             }
         }
 
+        @Override
+        protected void continueOffline() {
+            answer().complete(null);
+        }
+
         private void onKnown(@Nullable RosterException refusal) {
             if (refusal == null) {
                 answer().complete(null);

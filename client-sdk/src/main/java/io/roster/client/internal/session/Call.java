@@ -63,6 +63,9 @@ public abstract class Call<T> {
         then.run();
     }
 
+    /** Neither a server nor the cache has a result. A subscription completes normally and stays in effect. */
+    protected void continueOffline() {}
+
     /** The server has denied access. It is also called if the call has ended before. */
     protected void onDenied() {}
 

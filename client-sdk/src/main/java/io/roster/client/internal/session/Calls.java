@@ -24,6 +24,7 @@ public final class Calls {
 
     private final EventLoop loop;
     private final long timeoutMs;
+    private final boolean subscribesOffline;
     private final Supplier<String> connectionState;
     /** Submitted calls without an answer. It is checked before a call is queued, so that it also limits the loop's queue. */
     private final AtomicInteger admitted = new AtomicInteger();
@@ -32,17 +33,22 @@ public final class Calls {
     private @Nullable Session session;
     private boolean isClosed;
 
+    /** Whether a server has denied the client access, and none has accepted it since. */
+    private boolean isDenied;
+
     /** Whether there was no session for a whole timeout. Then calls do not wait before they use the local cache. */
     private volatile boolean isOffline;
 
     private EventLoop.@Nullable Timer offlineTimer;
 
     /**
+     * @param subscribesOffline whether subscriptions stay in effect instead of timing out
      * @param connectionState the state of the connection for timeout messages; any thread
      */
-    public Calls(EventLoop loop, long timeoutMs, Supplier<String> connectionState) {
+    public Calls(EventLoop loop, long timeoutMs, boolean subscribesOffline, Supplier<String> connectionState) {
         this.loop = loop;
         this.timeoutMs = timeoutMs;
+        this.subscribesOffline = subscribesOffline;
         this.connectionState = connectionState;
     }
 
@@ -80,6 +86,7 @@ public final class Calls {
     /** Sends all pending calls on a new session. */
     public void resend(Session ready) {
         session = ready;
+        isDenied = false;
         isOffline = false;
         cancelOfflineTimer();
         List.copyOf(pending).forEach(call -> call.sendOn(ready));
@@ -102,9 +109,14 @@ public final class Calls {
             List.copyOf(pending).forEach(Call::answerFromMemory);
             offlineTimer = loop.schedule(timeoutMs, () -> {
                 isOffline = true;
-                List.copyOf(pending).forEach(call -> call.answerFromCache(() -> {}));
+                List.copyOf(pending).forEach(call -> call.answerFromCache(() -> continueOffline(call)));
             });
         }
+    }
+
+    /** A server has denied the client access. */
+    public void onDenied() {
+        isDenied = true;
     }
 
     private void cancelOfflineTimer() {
@@ -134,7 +146,7 @@ public final class Calls {
             if (session != null && !call.answer().isDone()) {
                 call.sendOn(session);
             } else if (isOffline && !call.answer().isDone()) {
-                call.answerFromCache(() -> {});
+                call.answerFromCache(() -> continueOffline(call));
             }
         } catch (RuntimeException e) {
             call.fail(new RosterException(RosterException.Code.INTERNAL, call.operation() + ": " + e, null, e));
@@ -147,8 +159,15 @@ public final class Calls {
             EventLoop.Timer slowDisk = loop.schedule(CACHE_TIMEOUT_MS, () -> failUnanswered(call));
             call.answerFromCache(() -> {
                 slowDisk.cancel();
+                continueOffline(call);
                 failUnanswered(call);
             });
+        }
+    }
+
+    private void continueOffline(Call<?> call) {
+        if (subscribesOffline && !isDenied && !call.answer().isDone()) {
+            call.continueOffline();
         }
     }
 

@@ -40,7 +40,7 @@ final class Subscription {
     private @Nullable Instant savedAt;
 
     private @Nullable Session session;
-    /** Whether a server or the local cache has answered the subscription. Only then do later sessions resume it. */
+    /** Whether a call to subscribe has succeeded, with or without a server. Only then do later sessions resume it. */
     private boolean isConfirmed;
 
     private boolean isCurrent;
@@ -102,6 +102,11 @@ final class Subscription {
     void onSubscribed(Session ready) {
         isConfirmed = true;
         session = ready;
+    }
+
+    /** Keeps the subscription in effect although no server has acknowledged it. */
+    void confirmOffline() {
+        isConfirmed = true;
     }
 
     /** Uses a list from the local cache until a server sends one. Returns whether the subscription has a list now. */

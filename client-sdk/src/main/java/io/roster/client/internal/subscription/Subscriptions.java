@@ -159,7 +159,10 @@ public final class Subscriptions {
         private final SubscriptionKey key;
         private final ServiceListener listener;
         private boolean isAdded;
-        private boolean isRestored;
+        private boolean isAnsweredOffline;
+
+        /** The last session that has responded with an error. */
+        private @Nullable Session failedOn;
 
         Subscribing(SubscriptionKey key, ServiceListener listener) {
             super("subscribe " + key);
@@ -191,12 +194,19 @@ public final class Subscriptions {
         protected void sendOn(Session ready) {
             ready.send(ProtoMapper.subscribe(key, null), reply -> {
                 onReply(reply);
-                Subscription subscription = subscriptions.get(key);
-                if (!isSuccess(reply) && session == ready && subscription != null && isRestored) {
-                    // The caller has the cached list and will not try again, so the subscription does.
-                    subscription.resume(ready);
+                if (!isSuccess(reply)) {
+                    failedOn = ready;
+                    retryIfFailed();
                 }
             });
+        }
+
+        /** After an answer without a server, the application will not try again, so the subscription does. */
+        private void retryIfFailed() {
+            Subscription subscription = subscriptions.get(key);
+            if (isAnsweredOffline && subscription != null && session != null && session == failedOn) {
+                subscription.resume(session);
+            }
         }
 
         @Override
@@ -207,8 +217,18 @@ public final class Subscriptions {
         private void restore(Saved<Snapshot> saved) {
             Subscription subscription = subscriptions.get(key);
             if (subscription != null && subscription.restore(saved)) {
-                isRestored = true;
+                continueOffline();
+            }
+        }
+
+        @Override
+        protected void continueOffline() {
+            Subscription subscription = subscriptions.get(key);
+            if (subscription != null) {
+                subscription.confirmOffline();
+                isAnsweredOffline = true;
                 answer().complete(null);
+                retryIfFailed();
             }
         }
 
