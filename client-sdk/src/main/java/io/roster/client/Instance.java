@@ -11,8 +11,8 @@ import java.util.Objects;
  * An instance of a service. Its ip, port and cluster identify it within the service. The server checks the values: registering
  * invalid ones fails with {@link RosterException.Code#INVALID_ARGUMENT}. Immutable.
  *
- * @param ip an IPv4 or IPv6 address or a host name
- * @param port 0 to 65535
+ * @param ip an IPv4 or IPv6 address or a host name, without a port or a scheme
+ * @param port 0 to 65535; registering port 0 logs a warning
  * @param cluster the part of the service that it belongs to
  * @param weight its share of the requests, 0 to 10,000; with 0 it receives none
  * @param enabled false removes it from the lists of all subscribers

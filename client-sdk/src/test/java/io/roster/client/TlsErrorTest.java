@@ -51,7 +51,10 @@ final class TlsErrorTest {
     void aTimeoutSaysThatTheServerDoesNotSpeakTls() throws IOException {
         Server server = start(InsecureServerCredentials.create());
 
-        assertThat(failure(server, "ca.pem")).hasMessageContaining("TLS error: not an SSL/TLS record");
+        assertThat(failure(server, "ca.pem"))
+                .hasMessageContaining("TLS error: the server does not use TLS on this port")
+                .message()
+                .doesNotContainPattern("[0-9a-f]{20}");
     }
 
     /** Calls the server as a client that trusts these authorities, and returns the exception. */

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,9 @@ public final class Registrations {
 
     /** Instances in one message of a restore: far below any server's message limit. */
     private static final int RESTORE_BATCH = 100;
+
+    /** A host with a port, or a URL. An IPv6 address has at least two colons, so it needs brackets to have a port. */
+    private static final Pattern WITH_PORT_OR_SCHEME = Pattern.compile("([^:]*|\\[.*]):\\d+|\\w+://.*");
 
     private static final long RETRY_FIRST_MS = 1_000;
 
@@ -89,6 +93,23 @@ public final class Registrations {
 
     /** Registers instances of one service: all or, if one is refused, none. */
     public Call<Void> register(ServiceName service, List<Instance> instances) {
+        for (int i = 0; i < instances.size(); i++) {
+            Instance instance = instances.get(i);
+            if (WITH_PORT_OR_SCHEME.matcher(instance.ip()).matches()) {
+                return calls.submit(new InvalidCall(
+                        "registerInstances " + service,
+                        "register.instances[" + i + "].ip",
+                        "ip: " + instance.ip()
+                                + " (expected: an IP address or a host name, without a port or a scheme)"));
+            }
+            if (instance.port() == 0) {
+                log.warn(
+                        "registering {} in {} with port 0, which consumers cannot connect to;"
+                                + " register the port that the application listens on",
+                        instance.ip(),
+                        service);
+            }
+        }
         if (instances.stream().anyMatch(instance -> !instance.ephemeral())) {
             return calls.submit(
                     new PersistentCall("registerInstances " + service, ProtoMapper.register(service, instances)));

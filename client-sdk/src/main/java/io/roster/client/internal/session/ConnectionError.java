@@ -18,6 +18,9 @@ final class ConnectionError {
     private static final Pattern TOO_LARGE =
             Pattern.compile("gRPC message exceeds maximum size " + ChannelFactory.MAX_INBOUND_BYTES + ": (\\d+)");
 
+    /** How Netty's NotSslRecordException begins; a dump of the packet follows. The class may be relocated. */
+    private static final String NOT_TLS = "not an SSL/TLS record";
+
     /** Limits the text, because TLS errors may contain the bytes of a packet. */
     private static final int MAX_CHARS = 300;
 
@@ -37,6 +40,10 @@ final class ConnectionError {
         List<Throwable> causes = Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .toList();
+        if (causes.stream().anyMatch(cause -> firstLine(cause.getMessage()).startsWith(NOT_TLS))) {
+            return "TLS error: the server does not use TLS on this port; turn it on there,"
+                    + " or connect without https:// and TLS settings";
+        }
         if (causes.stream().anyMatch(SSLException.class::isInstance)) {
             boolean isAboutCertificate = causes.stream().anyMatch(CertificateException.class::isInstance);
             return "TLS error: " + (isAboutCertificate ? "certificate not trusted: " : "")

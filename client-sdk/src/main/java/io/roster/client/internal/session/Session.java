@@ -119,7 +119,7 @@ public final class Session {
         this.owner = owner;
         login = new Login(loop, channel, identity, owner::onDenied);
         server = RegistryGrpc.newStub(channel).withCallCredentials(login.credentials());
-        stream = new SessionStream(loop, this::onMessage, this::end, owner::onDenied);
+        stream = new SessionStream(loop, this::onMessage, this::end, this::onCompleted, owner::onDenied);
     }
 
     /**
@@ -393,6 +393,10 @@ public final class Session {
             whenAnswered = null;
             task.run();
         }
+    }
+
+    private void onCompleted() {
+        end(state == State.LEAVING ? "closed by the client" : "closed by the server");
     }
 
     private void end(String cause) {

@@ -24,7 +24,7 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
     private static final Metadata.Key<String> RETRY_PUSHBACK =
             Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Is called once when the stream has ended. */
+    /** Is called once when the stream has ended with an error. */
     @FunctionalInterface
     interface OnEnd {
         /**
@@ -38,13 +38,16 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
     private final EventLoop loop;
     private final Consumer<ServerMessage> onMessage;
     private final OnEnd onEnd;
+    private final Runnable onCompleted;
     private final Runnable onDenied;
     private @Nullable ClientCallStreamObserver<ClientMessage> requests;
 
-    SessionStream(EventLoop loop, Consumer<ServerMessage> onMessage, OnEnd onEnd, Runnable onDenied) {
+    SessionStream(
+            EventLoop loop, Consumer<ServerMessage> onMessage, OnEnd onEnd, Runnable onCompleted, Runnable onDenied) {
         this.loop = loop;
         this.onMessage = onMessage;
         this.onEnd = onEnd;
+        this.onCompleted = onCompleted;
         this.onDenied = onDenied;
     }
 
@@ -98,7 +101,7 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
 
     @Override
     public void onCompleted() {
-        loop.execute(() -> onEnd.ended("closed by the server", 0));
+        loop.execute(onCompleted);
     }
 
     private ClientCallStreamObserver<ClientMessage> requests() {
