@@ -58,6 +58,13 @@ public final class Logging {
         start(level, new FileOutputStream(FileDescriptor.err));
     }
 
+    /** For a client command. A program that runs it in its own process, with the log turned off, keeps its settings. */
+    public static void startForCommand() {
+        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).isErrorEnabled()) {
+            start(Level.ERROR, System.err);
+        }
+    }
+
     /** For a server within another program, whose java.util.logging stays as it is. */
     public static void startEmbedded() {
         configure(Level.WARN, System.err);

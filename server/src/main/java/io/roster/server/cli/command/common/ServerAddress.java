@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.common;
 
-import ch.qos.logback.classic.Level;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -130,7 +129,7 @@ public record ServerAddress(
     }
 
     ManagedChannel overGrpc() {
-        Logging.start(Level.ERROR, System.err);
+        Logging.startForCommand();
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + hostPort)
                 // A stream would otherwise wait forever for a server that has vanished.
                 .keepAliveTime(20, TimeUnit.SECONDS)
