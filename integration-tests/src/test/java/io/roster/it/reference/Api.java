@@ -17,7 +17,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 
 /** The unary calls of Roster's API over HTTP with JSON, as an operator, at one server or at the HTTP proxy. */
-final class Api {
+public final class Api {
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_SINGLE_QUOTES, JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
@@ -28,7 +28,7 @@ final class Api {
     private final String url;
     private final String token;
 
-    Api(int port) {
+    public Api(int port) {
         this("http://127.0.0.1:" + port, Servers.TOKEN);
     }
 
@@ -52,7 +52,7 @@ final class Api {
      * @param method such as {@code Operator/ListOverrides}
      * @param request JSON, in which names need no quotes and strings may have single ones
      */
-    JsonNode call(String method, String request) {
+    public JsonNode call(String method, String request) {
         try {
             HttpResponse<String> response = send(request("/roster.v1." + method)
                     .header("Content-Type", "application/json")
@@ -69,12 +69,12 @@ final class Api {
     }
 
     /** Makes a call and returns the elements of a repeated field of the response. */
-    List<JsonNode> list(String method, String request, String field) {
+    public List<JsonNode> list(String method, String request, String field) {
         return call(method, request).path(field).valueStream().toList();
     }
 
     /** The value of a metric without labels. */
-    double metric(String name) throws IOException {
+    public double metric(String name) throws IOException {
         return send(request("/metrics").header("Authorization", "Bearer " + token))
                 .body()
                 .lines()
@@ -84,9 +84,14 @@ final class Api {
                 .orElseThrow();
     }
 
-    boolean isReady() {
+    public boolean isReady() {
+        return serves("/health/ready");
+    }
+
+    /** Whether a GET gets status 200. */
+    public boolean serves(String path) {
         try {
-            return send(request("/health/ready")).statusCode() == 200;
+            return send(request(path)).statusCode() == 200;
         } catch (IOException notListening) {
             return false;
         }

@@ -11,17 +11,17 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for a named condition in the thread of the scenario. Long waits poll slowly, since a poll may call all servers. */
-final class Wait {
+public final class Wait {
 
     private static final long LONGEST_POLL_MS = 250;
 
     private Wait() {}
 
-    static void until(String name, Callable<Boolean> condition) {
+    public static void until(String name, Callable<Boolean> condition) {
         polling(name).until(condition);
     }
 
-    static void untilAsserted(String name, ThrowingRunnable assertion) {
+    public static void untilAsserted(String name, ThrowingRunnable assertion) {
         polling(name).untilAsserted(assertion);
     }
 

@@ -1,0 +1,289 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.cluster.MemberLinks;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clients of all kinds on all members, and the steps that events are made of. A step that misses its expectation reports
+ * that to the {@link Oracle} and returns, so that the event still ends its fault. Used by one thread.
+ */
+final class Fleet {
+
+    private static final Duration WRITE = Duration.ofSeconds(15);
+    private static final Duration STATUS = Duration.ofSeconds(30);
+
+    /** After a long outage, gRPC's xDS client waits up to two minutes before it connects again. */
+    private static final Duration NEWS = Duration.ofSeconds(150);
+
+    /** It needs several results, so that a member that has forgotten them lists the instance for some seconds. */
+    private static final String FAILING_CHECK = "http:/;interval=2s;fall=3";
+
+    final Members members;
+    final Oracle oracle = new Oracle();
+
+    private final Path folder;
+    private final Clients clients;
+
+    /** Those that go through all events, those of the present event, and those of these that leave during it. */
+    private final List<Application> residents = new ArrayList<>();
+
+    private final List<Application> guests = new ArrayList<>();
+    private final List<Application> leavers = new ArrayList<>();
+
+    private final List<Oracle.View> newcomers = new ArrayList<>();
+    private final List<Provider> failing = new ArrayList<>();
+
+    /** How long each expectation took, for the log. */
+    private final PrintStream steps;
+
+    private boolean hasFailingInstances;
+    private long content;
+
+    private record Application(
+            Client client, Oracle.View view, @Nullable Provider provider) {}
+
+    Fleet(Path folder, Path jar) throws IOException {
+        steps = new PrintStream(folder.resolve("steps.log").toFile(), StandardCharsets.UTF_8);
+        this.folder = folder;
+        members = new Members(folder, jar);
+        clients = new Clients(members);
+    }
+
+    void populate() throws Exception {
+        expect("the first write", Timeouts.EVENT, () -> publish(0, Client.CONFIG));
+        for (int member : Members.ALL) {
+            startAllKinds("resident", member, residents);
+        }
+        Provider drained = addResident("drained", ClientKind.EUREKA, 0, "");
+        Provider heavy = addResident("heavy", ClientKind.NACOS_2, 1, "");
+        awaitNews();
+        heavy.weight = 3;
+        members.api(0)
+                .call(
+                        "Operator/SetOverride",
+                        "{service: {name: '%s'}, instance: {ip: '%s', port: %d}, weight: 3}"
+                                .formatted(Provider.SERVICE, heavy.ip, heavy.port));
+        drain(drained);
+        addResident("failing", ClientKind.SDK, 2, FAILING_CHECK);
+    }
+
+    private void drain(Provider provider) {
+        provider.state = Provider.State.LEAVING;
+        members.api(0).call("Drains/Drain", "{selector: {ip: '%s'}, timeoutMs: 1}".formatted(provider.ip));
+    }
+
+    /** Members of release 0.5 forget these failures, so they are added after the upgrade. */
+    void addFailingInstances() throws Exception {
+        if (hasFailingInstances) {
+            return;
+        }
+        hasFailingInstances = true;
+        addResident("failing", ClientKind.NACOS_1, 0, FAILING_CHECK);
+        addResident("failing", ClientKind.NACOS_2, 0, FAILING_CHECK);
+        addResident("failing", ClientKind.EUREKA, 1, FAILING_CHECK);
+        Provider persistent = oracle.newProvider("failing persistent instance");
+        persistent.state = Provider.State.LEAVING;
+        failing.add(persistent);
+        members.api(0)
+                .call(
+                        "Registry/RegisterInstance",
+                        "{service: {name: '%s'}, instance: {ip: '%s', port: %d, ephemeral: false, metadata: {'roster.check': '%s'}}}"
+                                .formatted(Provider.SERVICE, persistent.ip, persistent.port, FAILING_CHECK));
+    }
+
+    /** Begins an event. Earlier ones have moved the residents, so the member that it hits gets clients of its own. */
+    void begin(int member) throws Exception {
+        startAllKinds("guest", member, guests);
+        for (ClientKind kind : ClientKind.providers()) {
+            leavers.add(start("leaver", kind, member, ""));
+        }
+        expect(
+                "the failing checks",
+                Timeouts.EVENT,
+                () -> assertThat(members.api(member)
+                                .list(
+                                        "Registry/ListInstances",
+                                        "{service: {name: '%s'}}".formatted(Provider.SERVICE),
+                                        "instances"))
+                        .filteredOn(each -> !each.path("healthy").asBoolean())
+                        .extracting(each -> each.path("ip").asText())
+                        .containsAll(failing.stream().map(each -> each.ip).toList()));
+        awaitNews();
+        oracle.settle();
+    }
+
+    /** Starts a consumer of each kind, which tries this member first. */
+    void startConsumers(int member) throws Exception {
+        for (ClientKind kind : ClientKind.values()) {
+            Oracle.View view = oracle.newView("new " + kind + " consumer", kind);
+            newcomers.add(view);
+            guests.add(new Application(
+                    clients.start(kind, new Client.Task(members.portsFrom(member), false, null, "", view)),
+                    view,
+                    null));
+        }
+    }
+
+    void expectNewConsumersServed() {
+        expect(
+                "lists for the new consumers",
+                STATUS,
+                () -> assertThat(newcomers).allMatch(Oracle.View::hasList));
+    }
+
+    /** A provider of each kind deregisters, and another one starts at this member. */
+    void replaceProviders(int member) throws Exception {
+        for (ClientKind kind : ClientKind.providers()) {
+            guests.add(start("joiner", kind, member, ""));
+        }
+        stop(leavers);
+    }
+
+    /** A write through each of these members must succeed within 15 s from now. */
+    void expectWrites(List<Integer> sound) {
+        content++;
+        expect("writes through " + sound, WRITE, () -> sound.forEach(member -> publish(member, Client.CONFIG)));
+    }
+
+    /** A write through a member that cannot make it must end, and must not report a success. */
+    void expectRejectedWrite(int member) {
+        expect(
+                "the rejection of a write through " + member,
+                WRITE,
+                () -> assertThatThrownBy(() -> publish(member, "doomed")).hasMessageContaining("but was: 503"));
+    }
+
+    /** The status at each sound member must have a problem of this kind that names the faulty one. */
+    void expectProblem(List<Integer> sound, String kind, int faulty) {
+        expect(
+                kind + " of member " + faulty,
+                STATUS,
+                () -> sound.forEach(member -> assertThat(members.problems(member))
+                        .anyMatch(each -> each.path("kind").asText().equals(kind)
+                                && each.toString().contains(MemberLinks.name(faulty))
+                                && each.has("remedy"))));
+    }
+
+    /** Ends an event whose fault has just ended, and returns all that went wrong in it. */
+    List<String> end() {
+        // Before any write, which could clear a problem that is only remembered.
+        expect("a clean status", STATUS, () -> {
+            for (int member : Members.ALL) {
+                assertThat(members.problems(member)).isEmpty();
+                assertThat(members.log(member).path("problem").asText()).isEmpty();
+                assertThat(members.api(member).metric("roster_durable_writable"))
+                        .isOne();
+                assertThat(members.api(member).serves("/health/quorum")).isTrue();
+            }
+        });
+        expectWrites(Members.ALL);
+        awaitNews();
+        oracle.settle();
+        newcomers.clear();
+        stop(leavers);
+        stop(guests);
+        return oracle.takeViolations();
+    }
+
+    /** Repeats an assertion until it holds, which must be within a time. */
+    void expect(String what, Duration within, ThrowingCallable assertion) {
+        Stopwatch watch = Stopwatch.createStarted();
+        Throwable failure = catchThrowable(assertion);
+        while (failure != null && watch.elapsed().compareTo(within) < 0) {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(250));
+            failure = catchThrowable(assertion);
+        }
+        if (failure != null || watch.elapsed().compareTo(within) > 0) {
+            oracle.report("waited " + watch + " for " + what + (failure == null ? "" : ": " + failure.getMessage()));
+        }
+        steps.println(Instant.now() + " " + what + ": " + watch);
+    }
+
+    void close() throws IOException {
+        Stream.of(residents, guests, leavers)
+                .flatMap(List::stream)
+                .forEach(each -> each.client().close());
+        clients.close(folder);
+        members.close();
+        oracle.closeProviders();
+        steps.close();
+    }
+
+    /** A Nacos listener that starts with the content in its local snapshot is not called, so the writes go on. */
+    private void awaitNews() {
+        expect(
+                "the lists of all consumers",
+                NEWS,
+                () -> assertThat(oracle.pendingLists()).isEmpty());
+        long awaited = content + 1;
+        expect("the contents of all listeners", NEWS, () -> {
+            content++;
+            publish(0, Client.CONFIG);
+            assertThat(oracle.listenersBehind(awaited)).isEmpty();
+        });
+    }
+
+    private void publish(int member, String name) {
+        members.api(member).call("Config/Publish", "{key: {dataId: '%s'}, content: '%d'}".formatted(name, content));
+    }
+
+    private void startAllKinds(String role, int member, List<Application> group) throws Exception {
+        for (ClientKind kind : ClientKind.values()) {
+            group.add(start(role, kind, member, ""));
+        }
+    }
+
+    private Provider addResident(String role, ClientKind kind, int member, String check) throws Exception {
+        Application started = start(role, kind, member, check);
+        residents.add(started);
+        return Objects.requireNonNull(started.provider());
+    }
+
+    private Application start(String role, ClientKind kind, int member, String check) throws Exception {
+        String name = role + ' ' + kind + " of member " + member;
+        Provider provider = ClientKind.providers().contains(kind) ? oracle.newProvider(name) : null;
+        if (provider != null && !check.isEmpty()) {
+            provider.state = Provider.State.LEAVING;
+            failing.add(provider);
+        }
+        Oracle.View view = oracle.newView(name, kind);
+        return new Application(
+                clients.start(kind, new Client.Task(members.portsFrom(member), true, provider, check, view)),
+                view,
+                provider);
+    }
+
+    /** Their ports stay open, so that crash detection cannot make up for a lost deregistration. */
+    private void stop(List<Application> group) {
+        for (Application each : group) {
+            each.view().end();
+            Provider provider = each.provider();
+            if (provider != null) {
+                provider.state = Provider.State.LEAVING;
+                expect("the deregistration of " + provider, Timeouts.EVENT, each.client()::deregister);
+            }
+            each.client().close();
+        }
+        group.clear();
+    }
+}

@@ -1,0 +1,156 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.fleet;
+
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.config.ConfigService;
+import com.alibaba.nacos.api.config.listener.AbstractListener;
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingService;
+import com.alibaba.nacos.api.naming.pojo.Instance;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link ClientHost} of the Nacos client for Java. It uses only the JDK, and runs with versions 1.4 and 2.x. */
+final class NacosClientsProgram {
+
+    private final String id;
+    private final List<String> ports;
+    private final boolean isPinned;
+    private final Properties settings = new Properties();
+    private final Instance own = new Instance();
+    private final NamingService naming;
+    private final ConfigService configs;
+
+    /** Guarded by this. */
+    private boolean hasList;
+
+    private NacosClientsProgram(String[] words) throws Exception {
+        id = words[1];
+        ports = List.of(words[2].split(",", -1));
+        isPinned = Boolean.parseBoolean(words[3]);
+        settings.setProperty("serverAddr", "127.0.0.1:" + String.join(",127.0.0.1:", ports));
+        naming = connect();
+        configs = NacosFactory.createConfigService(settings);
+        if (words.length > 4) {
+            own.setIp(words[4]);
+            own.setPort(Integer.parseInt(words[5]));
+            own.setMetadata(words.length > 6 ? Map.of("roster.check", words[6]) : Map.of());
+        }
+        while (!registerAndSubscribe()) {
+            Thread.sleep(Client.POLL_MS);
+        }
+        configs.addListener(Client.CONFIG, "DEFAULT_GROUP", new AbstractListener() {
+            @Override
+            public void receiveConfigInfo(@Nullable String content) {
+                System.out.println("config " + id + ' ' + content);
+            }
+        });
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        Map<String, Future<NacosClientsProgram>> clients = new HashMap<>();
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ", -1);
+            Future<NacosClientsProgram> client =
+                    clients.computeIfAbsent(words[1], id -> threads.submit(() -> new NacosClientsProgram(words)));
+            threads.execute(() -> {
+                try {
+                    client.get().execute(words[0]);
+                } catch (ExecutionException | InterruptedException | NacosException failure) {
+                    System.out.println("failed " + String.join(" ", words) + ": " + failure);
+                }
+            });
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private void execute(String command) throws NacosException {
+        if (command.equals("deregister")) {
+            naming.deregisterInstance(Provider.SERVICE, own);
+            System.out.println("deregistered " + id);
+        } else if (command.equals("close")) {
+            naming.shutDown();
+            configs.shutDown();
+        }
+    }
+
+    /** The client chooses a random member, so it is created again until it has chosen the first one. */
+    private NamingService connect() throws NacosException, IllegalAccessException {
+        while (true) {
+            NamingService created = NacosFactory.createNamingService(settings);
+            if (!isPinned || isAtFirstMember(created)) {
+                return created;
+            }
+            created.shutDown();
+        }
+    }
+
+    private boolean isAtFirstMember(NamingService client) throws IllegalAccessException {
+        Object part = client;
+        for (String name : List.of(
+                "clientProxy", "grpcClientProxy", "rpcClient", "currentConnection", "serverInfo", "serverPort")) {
+            Optional<Field> field = Stream.<Class<?>>iterate(
+                            part.getClass(), type -> type != Object.class, Class::getSuperclass)
+                    .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                    .filter(each -> each.getName().equals(name))
+                    .findFirst();
+            if (field.isEmpty() && name.equals("clientProxy")) {
+                // Version 1.4 chooses a member for each request.
+                return true;
+            }
+            field.orElseThrow().setAccessible(true);
+            part = field.orElseThrow().get(part);
+            if (part == null) {
+                return false;
+            }
+        }
+        return part.toString().equals(ports.get(0));
+    }
+
+    private boolean registerAndSubscribe() {
+        try {
+            if (own.getIp() != null) {
+                naming.registerInstance(Provider.SERVICE, own);
+            }
+            naming.subscribe(Provider.SERVICE, event -> printList());
+            printList();
+            return true;
+        } catch (NacosException noServer) {
+            return false;
+        }
+    }
+
+    /** Reads the client's own cache, because in version 1.4 all clients of a process get each other's events. */
+    private synchronized void printList() {
+        try {
+            List<Instance> usable = naming.selectInstances(Provider.SERVICE, true);
+            // Version 1.4 returns an empty list until it has reached a server.
+            hasList |= !usable.isEmpty();
+            if (hasList) {
+                System.out.println("list " + id + ' '
+                        + usable.stream()
+                                .map(each -> each.getIp() + '*' + each.getWeight())
+                                .collect(Collectors.joining(",")));
+            }
+        } catch (NacosException failure) {
+            System.out.println("failed to select at " + id + ": " + failure);
+        }
+    }
+}

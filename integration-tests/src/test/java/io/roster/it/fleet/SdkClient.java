@@ -1,0 +1,90 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.fleet;
+
+import io.roster.client.Config;
+import io.roster.client.Instance;
+import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
+import io.roster.client.ServiceName;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Roster's SDK, with its defaults. */
+final class SdkClient implements Client {
+
+    private static final ServiceName SERVICE = ServiceName.of(Provider.SERVICE);
+
+    private final Task task;
+    private final RosterClient client;
+    private final Polling polling;
+
+    /** Confined to the polling thread. */
+    private boolean hasStarted;
+
+    SdkClient(Task task, boolean subscribes) {
+        this.task = task;
+        // A client learns the other members from the first one.
+        client = RosterClient.builder()
+                .servers(task.ports().stream()
+                        .limit(task.isPinned() ? 1 : Members.SIZE)
+                        .map(port -> "127.0.0.1:" + port)
+                        .toArray(String[]::new))
+                .build();
+        polling = new Polling(() -> {
+            try {
+                if (subscribes && !hasStarted) {
+                    start();
+                }
+                show(client.selectInstances(SERVICE, true), !subscribes);
+            } catch (RosterException failure) {
+                if (hasStarted || !subscribes) {
+                    task.view().onError("selectInstances has failed with " + failure.code());
+                }
+            }
+        });
+    }
+
+    private void start() {
+        if (task.provider() != null) {
+            client.registerInstance(SERVICE, instance());
+        }
+        client.configs()
+                .subscribe(
+                        CONFIG,
+                        config -> task.view()
+                                .onContent(config.map(Config::content).orElse("")));
+        client.subscribe(SERVICE, event -> show(event.instances(), true));
+        hasStarted = true;
+    }
+
+    /** A subscriber is judged by its events alone, since a poll can overtake them. */
+    private void show(List<Instance> instances, boolean isJudged) {
+        if (isJudged) {
+            task.view()
+                    .onList(instances.stream()
+                            .filter(Instance::healthy)
+                            .collect(Collectors.toMap(Instance::ip, Instance::weight)));
+        }
+    }
+
+    private Instance instance() {
+        Provider provider = Objects.requireNonNull(task.provider());
+        return Instance.builder(provider.ip, provider.port)
+                .metadata(task.check().isEmpty() ? Map.of() : Map.of("roster.check", task.check()))
+                .build();
+    }
+
+    @Override
+    public void deregister() {
+        client.deregisterInstance(SERVICE, instance());
+    }
+
+    @Override
+    public void close() {
+        polling.close();
+        client.close();
+    }
+}
