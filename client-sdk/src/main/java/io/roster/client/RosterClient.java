@@ -274,6 +274,10 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         CompletableFuture<Void> ended = new CompletableFuture<>();
         boolean isRunning = loop.execute(() -> {
             calls.close();
+            if (connector.lacksQuorum()) {
+                // Such a server takes the end of the stream for a move to another member, and keeps the instances.
+                registrations.deregisterAll();
+            }
             subscriptions.close();
             var unused = configSubscriptions
                     .close()

@@ -295,6 +295,20 @@ final class ConnectingTest {
     }
 
     @Test
+    void aClientThatClosesAtAServerWithoutAQuorumDeregistersFirst() {
+        FakeServer server = network.server("a:1");
+        RosterClient client = network.client("a:1");
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        server.stream()
+                .send(ServerMessage.newBuilder().setServers(Servers.newBuilder().setHasQuorum(false)));
+        network.run();
+
+        network.answer(client.disconnect());
+
+        assertThat(server.stream().received).anyMatch(message -> message.hasDeregister());
+    }
+
+    @Test
     void aClientStaysWhenTheQuorumIsBack() {
         FakeServer server = network.server("a:1");
         var unused = network.client("a:1");

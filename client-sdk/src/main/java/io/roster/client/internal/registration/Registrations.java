@@ -161,6 +161,15 @@ public final class Registrations {
         return desiredCount;
     }
 
+    /** Deregisters the instances that end with the stream, without waiting for the replies. */
+    public void deregisterAll() {
+        if (session != null && lifetime == Lifetime.CONNECTION) {
+            for (Registration.Id id : all.keySet()) {
+                session.send(ProtoMapper.deregister(id.service(), id.key()), reply -> {});
+            }
+        }
+    }
+
     /** What the program wants to be registered. */
     List<Instance> desired() {
         return all.values().stream()

@@ -246,6 +246,11 @@ public final class Connector implements Session.Owner {
         });
     }
 
+    /** Whether the server has said that it has no quorum. */
+    public boolean lacksQuorum() {
+        return quorumSearch != null;
+    }
+
     private void endQuorumSearch() {
         cancel(quorumSearch);
         quorumSearch = null;
