@@ -22,6 +22,16 @@ groups:
         for: 1m
         annotations:
           summary: "Voters that do not replicate the Raft log: {{ $value }}; /health/ready of {{ $labels.instance }} names them"
+      - alert: RosterRedundancyLost
+        expr: roster_problem{kind=~"voters|replica"} == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} reports that a copy of the Raft log is missing; roster status names the member"
+      - alert: RosterRecoveryNeeded
+        expr: roster_problem{kind=~"quorum-lost|data-lost"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} has lost its durable data or its quorum for good; roster status shows the remedy"
       - alert: RosterSnapshotsFailing
         expr: roster_problem{kind=~"raft-snapshot|registry-snapshot"} == 1
         for: 5m
@@ -55,7 +65,7 @@ groups:
       - alert: RosterClockJumped
         expr: roster_problem{kind="clock"} == 1
         annotations:
-          summary: "The clock of {{ $labels.instance }} has jumped; roster status shows by how much"
+          summary: "The clock of {{ $labels.instance }} has jumped or is wrong; roster status shows by how much"
       - alert: RosterMemberListDiffers
         expr: roster_problem{kind="member-list"} == 1
         for: 30m

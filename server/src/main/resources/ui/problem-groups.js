@@ -5,7 +5,7 @@
 import { address, mayEverywhere } from './parts.js';
 import { configHref, href, namespace, serviceHref } from './route.js';
 import { userName } from './stored-text.js';
-import { count, duration, number, t } from './text.js';
+import { count, number, t } from './text.js';
 
 /**
  * @typedef {{namespace: string, group: string}} Place
@@ -15,9 +15,7 @@ import { count, duration, number, t } from './text.js';
  * @typedef {{title: string, kind: string, rows: Row[], total?: number, isCut?: boolean}} Group
  * @typedef {{service: Service, config: ConfigKey, failing?: number, instances?: number}} Entry
  * @typedef {{groups?: {kind: string, entries: Entry[], total: number}[], truncated?: boolean}} Found
- * @typedef {{problems?: {member?: string, kind: string, reason: string}[]}} Report
- * @typedef {{members?: {name: string, state: string, stateMs?: string}[],
- *   durableLog?: {problem?: string}}} Members
+ * @typedef {{problems?: {member?: string, kind: string, reason: string, remedy?: string}[]}} Report
  * @typedef {{rollouts?: {key: ConfigKey, percent?: number, reached?: number, programs?: number, paused?: boolean}[],
  *   more?: boolean}} Rollouts
  * @typedef {{ip?: string, zone?: string, app?: string, scope?: Place}} Selector
@@ -73,21 +71,23 @@ export const memberProblems = {
   KIND_SECRETS: t('A secret cannot be decrypted'),
   KIND_FILE_RELOAD: t('A changed file was rejected'),
   KIND_IDENTITY_PROVIDER: t('An identity provider is failing'),
-  KIND_CLOCK: t('The clock has jumped'),
+  KIND_CLOCK: t('The clock is wrong'),
   KIND_MEMBER_LIST: t('The member list differs'),
+  KIND_DISK: t('The disk takes no writes'),
+  KIND_STALE: t('The data may be stale'),
+  KIND_REPLICA: t('No usable copy of the Raft log'),
+  KIND_QUORUM_LOST: t('The quorum is lost'),
+  KIND_VOTERS: t('Voters are missing'),
+  KIND_MEMBER_UNREACHABLE: t('A member is unreachable'),
+  KIND_DATA_LOST: t('Durable data was lost'),
 };
 
-/** @type {(report?: Report, cluster?: Members) => Row[]} */
-function memberRows({ problems = [] } = {}, { members = [], durableLog } = {}) {
-  /** @type {(name: string, detail: string) => Row} */
-  const row = (name, detail) => ({ name, detail, link: href('cluster') });
-  return [
-    ...(durableLog?.problem ? [row(t('Raft log'), durableLog.problem)] : []),
-    ...members.filter((each) => each.state === 'STATE_LOST')
-      .map((each) => row(each.name, t('unreachable for {0}', duration(each.stateMs)))),
-    ...problems.map((each) => row(each.member ?? t('this server'), joined(memberProblems[each.kind], each.reason))),
-  ];
-}
+/** @type {(report?: Report) => Row[]} */
+const memberRows = ({ problems = [] } = {}) => problems.map((each) => ({
+  name: each.member ?? t('this server'),
+  detail: joined(memberProblems[each.kind], each.reason),
+  link: href('cluster'),
+}));
 
 /** @type {(drain: Drain) => Row} */
 function drainRow({ selector, instances, parts = [], details }) {
@@ -111,10 +111,10 @@ const rolloutRows = ({ rollouts = [] } = {}) => rollouts
 
 /**
  * The groups that have rows, the worst first. Those without a kind are no problems.
- * @param {{found?: Found, report?: Report, members?: Members, rollouts?: Rollouts, drains?: Drain[]}} responses
+ * @param {{found?: Found, report?: Report, rollouts?: Rollouts, drains?: Drain[]}} responses
  * @returns {Group[]}
  */
-export function problemGroups({ found, report, members, rollouts, drains = [] }) {
+export function problemGroups({ found, report, rollouts, drains = [] }) {
   /** @type {(name: string, title: string, kind: string, row: (entry: Entry) => Row) => Group} */
   const group = (name, title, kind, row) => {
     const sent = found?.groups?.find((each) => each.kind === name);
@@ -123,7 +123,7 @@ export function problemGroups({ found, report, members, rollouts, drains = [] })
   return [
     group('KIND_NO_HEALTHY_INSTANCE', t('No healthy instance'), 'bad', unhealthy),
     group('KIND_NO_INSTANCE_FOR_SUBSCRIBER', t('No instance to call'), 'bad', unavailable),
-    { title: t('Server problems'), kind: 'bad', rows: memberRows(report, members) },
+    { title: t('Server problems'), kind: 'bad', rows: memberRows(report) },
     group('KIND_SUSPENDED_EVICTIONS', t('Suspended evictions'), 'warn', suspended),
     group('KIND_REJECTED_CONFIG', t('Rejected configurations'), 'warn', rejected),
     group('KIND_UNHEALTHY_INSTANCES', t('Partly unhealthy'), 'warn', unhealthy),

@@ -64,19 +64,17 @@ function Group({ title, kind, rows, total = rows.length, isCut }) {
 export function Problems({ server }) {
   const isOperator = mayEverywhere('operate');
   const found = usePoll(() => call('Overview/ListProblems', { namespace: namespace() }), PAUSE_MS);
-  const members = usePoll(async () => (isOperator ? call('Operator/ListMembers') : {}), PAUSE_MS);
   // With a namespace, the call denies users who operate nothing in it.
   const scope = { namespace: isOperator ? namespace() : '' };
   const rollouts = usePoll(() => call('Config/ListRollouts', scope), PAUSE_MS);
   const drains = usePoll(loadDrains, PAUSE_MS);
   const known = usePoll(checkNamespace, PAUSE_MS);
-  const all = [found, server, members, rollouts, drains, known];
+  const all = [found, server, rollouts, drains, known];
   const error = all.find((each) => each.error)?.error ?? silence(found.data) ?? incomplete(server.data)
     ?? (found.data?.truncated && { message: t('There are too many problems to check all. Select a namespace.') });
   const groups = problemGroups({
     found: found.data,
     report: server.data?.problemReport,
-    members: members.data,
     rollouts: rollouts.data,
     drains: drains.data,
   });

@@ -95,6 +95,7 @@ function MemberProblems() {
       [t('Server'), (row) => row.member ?? t('this server')],
       [t('Problem'), (row) => html`<${Badge} kind="bad">${memberProblems[row.kind]}<//>`],
       [t('Reason'), (row) => row.reason],
+      [t('Remedy'), (row) => row.remedy],
     ]} /></section>`}`;
 }
 

@@ -32,6 +32,7 @@ import io.roster.server.cluster.rpc.MemberCalls;
 import io.roster.server.cluster.rpc.MemberChanges;
 import io.roster.server.cluster.rpc.OperatorQuestions;
 import io.roster.server.cluster.rpc.SharedChecks;
+import io.roster.server.cluster.rpc.SharedFailures;
 import io.roster.server.cluster.rpc.SharedLog;
 import io.roster.server.cluster.rpc.SubscriberReports;
 import io.roster.server.config.ConfigStore;
@@ -49,6 +50,7 @@ import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -80,6 +82,9 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     /** So the first reads of a sound member need no warning. */
     private static final long FIRST_READ_TIMEOUT_MS = 1_000;
 
+    /** A copy of a small log takes less time than clients need to move. */
+    private static final int COPY_SECONDS = 3;
+
     private static final long BALANCE_MS = 1_000;
     private static final long REMOVED_CHECK_MS = 200;
     private static final long LEFT_CHECK_MS = 20;
@@ -99,10 +104,13 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final ConfigClients configClients;
     private final FeedService service;
     private final Cluster cluster;
+    private final SharedFailures failures;
     private volatile boolean isLeaving;
 
-    /** Whether clients are sent away because this server was removed. Confined to the loop of the base. */
-    private boolean isDismissing;
+    /** Written by the loop of the base, which also owns the next field. */
+    private volatile boolean isDismissing;
+
+    private int copyingSeconds;
 
     private ClusterGroup(ServerBase base, MemberSource source) throws IOException {
         this.base = base;
@@ -122,7 +130,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 () -> durable != null && durable.hasLog());
         this.port = new ClusterPort(members.self(), base.loops(), tls, tls == null ? proofs(base, known) : null);
         this.calls = new MemberCalls(port::connect);
-        this.logMembers = new LogMembers(known, calls, durable);
+        this.logMembers = new LogMembers(known, calls, durable, node.clients().reconnects());
         this.membership = new Membership(
                 members,
                 own,
@@ -159,12 +167,17 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 node.registry(),
                 base.workers());
         this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
+        this.failures = new SharedFailures(questions, node.registry(), node.activeChecks());
         Majority.warnIfEven(members.size());
     }
 
     static ClusterGroup open(ServerBase base, MemberSource source) throws IOException {
         ClusterGroup group = base.resources().add(new ClusterGroup(base, source));
         group.checkReleases();
+        if (base.durable() != null) {
+            // Before the saved state, with which a clone would announce the instances that its original once had.
+            RatisLog.rejectCopy(DurableStore.directoryIn(base.config().dataDirectory()), group.logMembers);
+        }
         return group;
     }
 
@@ -256,6 +269,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             awaitCopies();
         }
         membership.beginClock().join();
+        failures.fetch().join();
         if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
             log.warn("the durable data may be stale: this server is still behind the Raft leader");
         }
@@ -288,6 +302,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
+    public boolean isDismissing() {
+        return isDismissing;
+    }
+
+    @Override
     public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
         base.every(BALANCE_MS, () -> {
             followRemoval(acceptAll, acceptHealthChecks);
@@ -303,6 +322,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public void leave(List<Protocol> protocols) {
         isLeaving = true;
+        logMembers.onStopping();
         membership.phase(MemberInfo.Phase.LEAVING);
         try {
             if (cluster.all().stream()
@@ -326,18 +346,22 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
     }
 
-    /** A removed server gets no more changes, so its main port answers only health checks until it is added again. */
+    /** A server that was removed, or that lacks the data of the others, answers only health checks and operators. */
     private void followRemoval(Runnable acceptAll, Runnable acceptHealthChecks) {
-        if (isLeaving || cluster.isRemoved() == isDismissing) {
+        DurableStore durable = base.durable();
+        copyingSeconds = durable != null && durable.isCopying() ? copyingSeconds + 1 : 0;
+        if (isLeaving || (cluster.isRemoved() || copyingSeconds > COPY_SECONDS) == isDismissing) {
             return;
         }
         isDismissing = !isDismissing;
         if (isDismissing) {
-            log.warn("this server was removed from its cluster: clients are asked to connect to another server");
+            log.warn(
+                    "this server {}: clients are asked to connect to another server",
+                    cluster.isRemoved() ? "was removed from its cluster" : "lacks the data of another member");
             membership.phase(MemberInfo.Phase.JOINING);
             acceptHealthChecks.run();
         } else {
-            log.info("this server was added to its cluster again");
+            log.info("this server is a full member of its cluster again");
             acceptAll.run();
             membership.phase(MemberInfo.Phase.SERVING);
         }

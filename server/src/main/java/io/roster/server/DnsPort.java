@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.cluster.member.Members;
 import io.roster.server.protocol.dns.DnsServer;
 import io.roster.server.protocol.dns.DnsSettings;
 import io.roster.server.settings.BindFailedException;
@@ -14,13 +15,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.Comparator;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The address of the DNS port, and the server behind it. Thread: any. */
 record DnsPort(InetSocketAddress address, DnsServer server) {
 
     /** Null if DNS is off. */
-    static @Nullable DnsPort of(ServerConfig config, RegistryNode node) throws IOException {
+    static @Nullable DnsPort of(ServerConfig config, RegistryNode node, Members members, BooleanSupplier isDismissing)
+            throws IOException {
         DnsSettings settings = config.dns().answers();
         if (settings == null) {
             return null;
@@ -32,7 +35,10 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
                 settings,
                 reachable(address.getAddress()),
                 node.queries().overDns(),
-                node.startupGrace()::mayMissInstances);
+                () -> node.startupGrace().mayMissInstances()
+                        || node.clients().reconnects().isInMinority()
+                        || members.readIndex().mayBeStale(),
+                isDismissing);
         return new DnsPort(address, server);
     }
 

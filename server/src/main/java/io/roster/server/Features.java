@@ -58,7 +58,10 @@ final class Features {
 
     private final HealthRoutes health;
     private final List<Feature> all = new ArrayList<>();
-    private final List<ProtectedService> services;
+    private final List<ProtectedService> services = new ArrayList<>();
+
+    /** The same for the gRPC port. The main port closes all its routes by itself. */
+    private final List<ProtectedService> gatedServices = new ArrayList<>();
 
     /** @param mainPort the number of the main port; it is asked only when the port is bound */
     Features(
@@ -95,8 +98,8 @@ final class Features {
         if (keys != null) {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
-        this.dns = DnsPort.of(config, base.node());
-        this.health = new HealthRoutes(state, base::logView, group.members());
+        this.dns = DnsPort.of(config, base.node(), group.members(), group::isDismissing);
+        this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems);
 
@@ -117,8 +120,13 @@ final class Features {
         add(nativeProtocol());
         add(XdsFeature.of(base.node(), parts));
 
-        this.services =
-                all.stream().flatMap(each -> each.definitions().stream()).toList();
+        DismissalGate dismissal = new DismissalGate(group::isDismissing);
+        for (Feature feature : all) {
+            for (ProtectedService service : feature.definitions()) {
+                services.add(service);
+                gatedServices.add(feature instanceof Protocol ? dismissal.around(service) : service);
+            }
+        }
     }
 
     SharedParts parts() {
@@ -132,14 +140,14 @@ final class Features {
 
     /** What fails in the background. */
     List<Problem> problems() {
-        return Streams.concat(
+        return Problem.traced(Streams.concat(
                         data.problems().stream(),
                         parts.configs.delivery.problems(),
                         parts.members.problems(),
                         base.node().registry().clock().problems(),
                         base.files().problems(),
                         base.access().problems())
-                .toList();
+                .toList());
     }
 
     void forEach(Consumer<Feature> action) {
@@ -162,7 +170,7 @@ final class Features {
         List<ServerTransportFilter> filters = protocols().stream()
                 .flatMap(each -> each.connectionFilters().stream())
                 .toList();
-        return new GrpcServices(services, filters, isServing);
+        return new GrpcServices(gatedServices, filters, isServing);
     }
 
     /** What the main port serves while the server starts. */

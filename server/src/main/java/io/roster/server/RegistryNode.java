@@ -108,7 +108,8 @@ public final class RegistryNode implements AutoCloseable {
         registry.clock().rising().begin(first.wallClockMs());
         registry.shards()
                 .forEach(shard -> shard.loop().run(() -> {
-                    shard.begin(clients.reconnects()::areExpected);
+                    shard.failures().restore(settings.isHealthChecked());
+                    shard.begin(clients.reconnects());
                     shard.forgiveSilence();
                 }));
         RestoredClients restored = new RestoredClients(clients);

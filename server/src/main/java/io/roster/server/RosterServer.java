@@ -63,6 +63,7 @@ public final class RosterServer implements AutoCloseable {
             group.join(data.durable(), ports::acceptHealthChecks);
             // After the wait, which may take longer than startup grace lasts.
             node.start(data.saved().earlier());
+            node.registry().whenPublished().join();
             data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
             NetworkProber prober = resources.add(
                     new NetworkProber(base.loops(), config.limits().checked(), base.workers()));

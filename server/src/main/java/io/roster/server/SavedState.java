@@ -69,7 +69,7 @@ final class SavedState implements AutoCloseable {
             Optional<List<Record>> known)
             throws IOException {
         if (!config.isWarmStart()) {
-            return new SavedState(EarlierState.UNKNOWN, null, null, 0, "");
+            return new SavedState(fromMembers(node, durable, loop, known), null, null, 0, "");
         }
         DirectoryLock lock = null;
         try {
@@ -95,8 +95,16 @@ final class SavedState implements AutoCloseable {
                     "the state of the registry is not saved: {}. Set --data-dir to a writable directory, or"
                             + " turn saving off with --warm-start=false",
                     unusable.getMessage());
-            return new SavedState(EarlierState.UNKNOWN, null, null, 0, PrivateFiles.problem(unusable));
+            return new SavedState(
+                    fromMembers(node, durable, loop, known), null, null, 0, PrivateFiles.problem(unusable));
         }
+    }
+
+    private static EarlierState fromMembers(
+            RegistryNode node, DurableCommands durable, EventLoop loop, Optional<List<Record>> known) {
+        return known.map(records ->
+                        SnapshotStore.restoreWithoutFile(node.registry(), durable, node.clients(), loop, records))
+                .orElse(EarlierState.UNKNOWN);
     }
 
     private static String describe(Path directory, IOException unusable) {
@@ -110,10 +118,9 @@ final class SavedState implements AutoCloseable {
         return PrivateFiles.problem(unusable);
     }
 
-    /** What is known of the registry as it was before the start. Called when the instances of the other servers are known. */
+    /** What is known of the registry as it was before the start. */
     EarlierState earlier() {
-        boolean isComplete = store == null || store.areOthersListed();
-        return earlier == EarlierState.RESTORED && !isComplete ? EarlierState.OUTDATED : earlier;
+        return earlier;
     }
 
     /** Why the state is not saved although it should be, or empty. Any thread. */

@@ -42,6 +42,7 @@ record ServerData(
             base.resources().add(store);
             journal = ChangeJournal.open(store, config.dataDirectory());
             store.startRestoring();
+            store.maintain(base.workers());
         } else {
             store = DurableStore.inMemory(node.registry(), node.clients());
             journal = ChangeJournal.open(store, null);

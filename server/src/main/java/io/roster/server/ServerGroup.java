@@ -61,6 +61,11 @@ interface ServerGroup {
         }
     }
 
+    /** Whether this server answers no client, because it was removed or knows that it lacks the durable data. */
+    default boolean isDismissing() {
+        return false;
+    }
+
     default boolean knowsAllInstances() {
         return true;
     }

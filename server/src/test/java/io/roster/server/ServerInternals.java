@@ -44,6 +44,10 @@ public record ServerInternals(RosterServer server) {
         return server.data().commands();
     }
 
+    public boolean isDurable() {
+        return server.data().durable() != null;
+    }
+
     public DurableLogView durableLog() {
         return parts().durableLog.get();
     }

@@ -28,6 +28,11 @@ public abstract class ClientRegistration {
         return sessionNumber;
     }
 
+    /** Whether another client has registered the instance later. Any thread. */
+    public boolean wasReplaced() {
+        return false;
+    }
+
     /** The application that the instance names, or empty. */
     public String application() {
         return "";

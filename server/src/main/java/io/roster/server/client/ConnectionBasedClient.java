@@ -94,6 +94,11 @@ public final class ConnectionBasedClient extends Client {
         return isAwaitingReturn ? gracePeriod : null;
     }
 
+    /** Whether only {@link Reconnects#isInMinority} keeps it. */
+    public synchronized boolean isOverdue() {
+        return gracePeriod != null && gracePeriod.isOverdue;
+    }
+
     /** When its stream broke, on the server's monotonic clock, or null while it has one. */
     public synchronized @Nullable Long disconnectedAtMs() {
         return gracePeriod == null ? null : (Long) gracePeriod.startMs();

@@ -13,6 +13,9 @@ final class GracePeriod {
     private EventLoop.@Nullable Timer timer;
     private boolean isOver;
 
+    /** Whether it would have ended by now if this server were not in the minority. */
+    volatile boolean isOverdue;
+
     GracePeriod(long startMs, long lengthMs) {
         this.startMs = startMs;
         this.lengthMs = lengthMs;

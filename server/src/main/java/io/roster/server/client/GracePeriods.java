@@ -20,6 +20,7 @@ public final class GracePeriods {
     private static final long MAX_EXTENSION_MS = 15_000;
 
     private static final long EXTENSION_MS = 500;
+    private static final long OVERDUE_CHECK_MS = 5_000;
 
     private final ClientManager clients;
     private final PauseDetector pauses;
@@ -54,7 +55,8 @@ public final class GracePeriods {
     public void onStreamLost(
             ConnectionBasedClient client, @Nullable ClientStream stream, EventLoop loop, String message) {
         boolean isExpected = isExpected(client, loop);
-        long leastMs = Math.max(pauses.graceAfterPauseMs(loop), isExpected ? EXTENSION_MS : 0);
+        long leastMs =
+                Math.max(pauses.graceAfterPauseMs(loop), isExpected || mayBeElsewhere(client) ? EXTENSION_MS : 0);
         GracePeriod begun = client.startGracePeriod(stream, loop.nowMs(), leastMs);
         if (begun != null && begun.lengthMs() > 0) {
             if (isExpected) {
@@ -126,7 +128,7 @@ public final class GracePeriods {
             if (failure != null) {
                 log.warn("it is not known whether client {} is reconnecting", client.id(), failure);
             }
-            if (failure != null || mayReturn) {
+            if (failure != null || mayReturn || (reason == CloseReason.LOST && mayBeElsewhere(client))) {
                 endIn(graceMs, client, begun, loop, message + " during a reconnect");
                 detectCrash(client, begun);
             } else if (client.closeAfter(begun)) {
@@ -154,11 +156,27 @@ public final class GracePeriods {
     private void endIn(long delayMs, ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
         client.timer(begun, loop.after(delayMs, () -> {
             boolean mayHaveMoved = expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS;
-            if (mayHaveMoved || isExpected(client, loop)) {
+            if (!mayBeElsewhere(client) && (mayHaveMoved || isExpected(client, loop))) {
                 endIn(EXTENSION_MS, client, begun, loop, message);
-            } else if (client.closeAfter(begun)) {
-                clients.release(client, CloseReason.LOST, message);
+            } else {
+                end(client, begun, loop, message);
             }
         }));
+    }
+
+    /** The time of a client is over. In the minority, it stays until it is found to have crashed. */
+    void end(ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
+        if (mayBeElsewhere(client)) {
+            begun.isOverdue = true;
+            detectCrash(client, begun);
+            endIn(OVERDUE_CHECK_MS, client, begun, loop, message);
+        } else if (client.closeAfter(begun)) {
+            clients.release(client, CloseReason.LOST, message);
+        }
+    }
+
+    private boolean mayBeElsewhere(ConnectionBasedClient client) {
+        return clients.reconnects().isInMinority()
+                && !client.registrations().stream().allMatch(ClientRegistration::wasReplaced);
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.outcome.RegistryException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -15,6 +16,8 @@ public final class Reconnects {
     private final LongAdder failures = new LongAdder();
     private volatile boolean afterStart = true;
     private volatile boolean inCluster;
+    private volatile boolean isInMinority;
+    private volatile boolean isIsolated;
 
     Reconnects() {}
 
@@ -35,6 +38,40 @@ public final class Reconnects {
     /** Sets whether the clients of another server that is lost or has restarted still have time. */
     public void expectInCluster(boolean areExpected) {
         inCluster = areExpected;
+    }
+
+    /**
+     * Whether a client may have moved to a member that this server does not hear. It then removes nothing for silence
+     * or a lost stream.
+     */
+    public boolean isInMinority() {
+        return isInMinority;
+    }
+
+    /** Whether a majority may be running that does not hear this server, and will remove its clients' instances. */
+    public boolean isIsolated() {
+        return isIsolated;
+    }
+
+    public void inMinority(boolean isNow) {
+        isInMinority = isNow;
+    }
+
+    public void isolated(boolean isNow) {
+        isIsolated = isNow;
+    }
+
+    /**
+     * Makes a client send its heartbeats to another member while this one is isolated. Called after the heartbeat has
+     * taken effect, and only for clients that go on if no other member responds.
+     *
+     * @throws RegistryException UNAVAILABLE
+     */
+    public void redirectHeartbeat() {
+        if (isIsolated) {
+            throw RegistryException.unavailable(
+                    "the heartbeat was recorded, but most members cannot reach this server; send it to another one");
+        }
     }
 
     void onFailure() {

@@ -65,11 +65,8 @@ public final class RestoredClients {
 
     private void endAbsent(ConnectionBasedClient client, GracePeriod absence, long lengthMs, EventLoop loop) {
         long leftMs = absence.startMs() + lengthMs - loop.nowMs();
-        Runnable end = () -> {
-            if (client.closeAfter(absence)) {
-                clients.release(client, CloseReason.LOST, "it did not reconnect after the restart of the server");
-            }
-        };
+        Runnable end = () -> clients.gracePeriods()
+                .end(client, absence, loop, "it did not reconnect after the restart of the server");
         if (leftMs > 0) {
             client.timer(absence, loop.after(leftMs, end));
         } else {

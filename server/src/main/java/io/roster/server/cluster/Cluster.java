@@ -81,7 +81,14 @@ public record Cluster(
 
     @Override
     public Stream<Problem> problems() {
-        return isRemoved() ? Problem.Kind.MEMBER_LIST.because(REMOVED) : agreement.problems();
+        return isRemoved()
+                ? Problem.Kind.MEMBER_LIST.because(REMOVED, "stop it, or add it with roster members add")
+                : Stream.concat(agreement.problems(), new ClusterProblems(this).all());
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return membership.isIsolated();
     }
 
     @Override

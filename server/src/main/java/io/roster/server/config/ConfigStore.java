@@ -33,7 +33,7 @@ public interface ConfigStore {
     /** The configurations now. Call it for each read: after a restart of the log, there is another object. */
     ConfigState configs();
 
-    /** Throws UNAVAILABLE while this server cannot know which configurations exist. Once it has returned, it always does. */
+    /** Throws UNAVAILABLE while this server cannot know which configurations exist. */
     default void checkPresent() {}
 
     /** Whether there had never been a configuration when this server started, as after the loss of its disk. */

@@ -128,7 +128,8 @@ public final class ServerClock {
         log.warn("the clock is not steady: {}", jump);
     }
 
-    private static String text(long ms) {
+    /** A difference between two clocks, for people. */
+    public static String text(long ms) {
         Duration rounded = Duration.ofSeconds((ms + 500) / 1_000);
         return rounded.toDays() >= 2
                 ? rounded.plusHours(12).toDays() + " days"

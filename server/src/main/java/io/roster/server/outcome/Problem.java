@@ -2,39 +2,103 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.outcome;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A lasting failure of this server that an operator must look at. Status, metrics and alerts all show these.
- *
- * @param reason for people
+ * A lasting failure of this server that an operator must look at. Each part of the server derives its own from its
+ * present state. Status, the console, health endpoints and metrics only show them.
  */
-public record Problem(Kind kind, String reason) {
+public record Problem(Kind kind, String reason, String remedy) {
 
-    /** What fails. */
+    private static final String LOG = "find the error in its log";
+
+    /** The kinds that explain why a server is behind the others, the deepest cause first. */
+    private static final List<Kind> CAUSES = List.of(Kind.QUORUM_LOST, Kind.DISK, Kind.REPLICA, Kind.STALE);
+
+    /** What fails. {@code MemberProblem.Kind} in operator.proto defines each. */
     public enum Kind {
-        /** The last snapshot of the Raft log has failed, so the log grows. */
-        RAFT_SNAPSHOT,
-        /** The ephemeral instances are not saved, so a restart would begin without them or with old ones. */
-        REGISTRY_SNAPSHOT,
-        /** Audit events cannot be written, or were lost lately. */
-        AUDIT_LOG,
-        /** A configuration cannot be decrypted, so clients with the secrets grant cannot read it. */
-        SECRETS,
-        /** A changed users file, key file or TLS file was rejected, so its earlier content stays in force. */
-        FILE_RELOAD,
-        /** The LDAP directory is unavailable, or the keys of an issuer cannot be loaded. */
-        IDENTITY_PROVIDER,
-        /** The server has stopped applying the Raft log, so its clients may get old durable data. */
-        LOG_NOT_APPLIED,
-        /** The wall clock has jumped lately, so timestamps may be wrong. */
-        CLOCK,
-        /** The server's list differs from the members, the majority's list was rejected, or the server was removed. */
-        MEMBER_LIST;
+        RAFT_SNAPSHOT("cannot write Raft snapshots", "free or repair its disk; it tries again by itself"),
+        REGISTRY_SNAPSHOT(
+                "cannot write registry snapshots",
+                "free or repair its disk; restart it only if the directory was unusable at its start"),
+        AUDIT_LOG(
+                "cannot write all audit events",
+                "free or repair its disk, or find a flood of events with roster audit --kind denied"),
+        SECRETS("cannot decrypt secrets", "add the missing key to the file that its --secret-keys names"),
+        FILE_RELOAD("has rejected a changed file", "fix the file before the next restart"),
+        IDENTITY_PROVIDER("cannot use an identity provider", "check that it reaches the provider, and " + LOG),
+        LOG_NOT_APPLIED(
+                "has stopped applying the Raft log",
+                "check its disk and its connection to the other members, and " + LOG),
+        CLOCK("has an unsteady clock", "check the time synchronization of its machine"),
+        MEMBER_LIST(
+                "has a different member list",
+                "give all servers the same --cluster-members; a list takes effect when most voters have it"),
+        DISK("cannot write durable data", "free or repair its disk; writes resume by themselves"),
+        STALE("may have stale data", "fix the other problems first; if there are none, " + LOG),
+        REPLICA(
+                "has no usable copy of the Raft log",
+                "start the members that have the data, and run roster status at one of them"),
+        QUORUM_LOST("has lost its quorum", "see Recover from lost quorum in the manual"),
+        VOTERS("lacks voters", "start or repair the missing members; each votes again when it has caught up"),
+        MEMBER_UNREACHABLE("is not connected to all members", "start or reconnect them"),
+        DATA_LOST("has lost its durable data", "stop all servers, and put the directory back or run roster restore");
+
+        private final String summary;
+        private final String remedy;
+
+        Kind(String summary, String remedy) {
+            this.summary = summary;
+            this.remedy = remedy;
+        }
+
+        /** Continues a sentence that begins with the name of the server. */
+        public String summary() {
+            return summary;
+        }
+
+        /** The usual remedy. */
+        public String remedy() {
+            return remedy;
+        }
+
+        /** The name in metrics and health endpoints. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
 
         /** The problem with this reason; none if the reason is empty. */
         public Stream<Problem> because(String reason) {
-            return reason.isEmpty() ? Stream.empty() : Stream.of(new Problem(this, reason));
+            return because(reason, remedy);
         }
+
+        /** The same with a remedy of its own. */
+        public Stream<Problem> because(String reason, String ownRemedy) {
+            return reason.isEmpty() ? Stream.empty() : Stream.of(new Problem(this, reason, ownRemedy));
+        }
+
+        private boolean followsFrom(Kind cause) {
+            return this == STALE || this == LOG_NOT_APPLIED || (this == MEMBER_LIST && cause == QUORUM_LOST);
+        }
+    }
+
+    /** A problem with the usual remedy. */
+    public Problem(Kind kind, String reason) {
+        this(kind, reason, kind.remedy);
+    }
+
+    /** Gives the symptoms among one server's problems the remedy of their cause, because their own would not help. */
+    public static List<Problem> traced(List<Problem> all) {
+        return CAUSES.stream()
+                .flatMap(kind -> all.stream().filter(each -> each.kind == kind))
+                .findFirst()
+                .map(cause -> all.stream()
+                        .map(each -> each.kind.followsFrom(cause.kind)
+                                ? new Problem(each.kind, each.reason, cause.remedy)
+                                : each)
+                        .toList())
+                .orElse(all);
     }
 }

@@ -13,6 +13,7 @@ import io.roster.server.text.Endpoint;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -68,7 +69,7 @@ final class ClusterMembers implements MemberSource {
         if (!isFile()) {
             throw new IOException(
                     Setting.CLUSTER_MEMBERS.key() + " is " + text
-                            + ", which the server cannot edit. Make a first change to durable data, so that the Raft log holds the members, or use file:PATH");
+                            + ", which the server cannot edit. Start all members once, so that the Raft log holds the members, or use file:PATH");
         }
         Path directory = Path.of(text.substring(FILE.length())).toAbsolutePath().resolveSibling("");
         if (!Files.isWritable(directory)) {
@@ -189,10 +190,11 @@ final class ClusterMembers implements MemberSource {
         return members;
     }
 
-    private MemberList select(List<String> addresses) {
+    private MemberList select(List<String> addresses) throws UnknownHostException {
         Set<Member> members = members(addresses);
         List<Member> here = here(members);
         if (here.size() != 1) {
+            requireResolvable(members);
             throw invalid(
                     members,
                     "a list that contains this server once, with its cluster port " + port
@@ -201,6 +203,19 @@ final class ClusterMembers implements MemberSource {
         List<Member> others = new ArrayList<>(members);
         others.remove(here.get(0));
         return new MemberList(here.get(0), List.copyOf(others));
+    }
+
+    /** A failure of DNS is no invalid setting: a later start may succeed. */
+    private void requireResolvable(Set<Member> members) throws UnknownHostException {
+        List<String> unknown = members.stream()
+                .filter(member -> member.port() == port && new InetSocketAddress(member.host(), port).isUnresolved())
+                .map(Member::host)
+                .toList();
+        if (!unknown.isEmpty()) {
+            throw new UnknownHostException(
+                    Setting.CLUSTER_MEMBERS.key() + ": cannot resolve " + String.join(", ", unknown)
+                            + ", so this server does not find itself in the list. Check DNS, and start it again");
+        }
     }
 
     /** The members that may be this server. DNS may still give its earlier address, or give its present one to another name. */

@@ -8,7 +8,6 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.security.tls.TlsFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -55,8 +54,9 @@ public final class ClusterSetup {
         if (members.isFixed()) {
             try {
                 members.read();
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
+            } catch (IOException unresolved) {
+                // The start reads the list again, and reports this as a failure that is worth a restart.
+
             }
         }
         if (!isLoopback(bind()) && !values.flag(Setting.INSECURE) && tls() == null) {

@@ -83,7 +83,7 @@ public record ServerMetrics(
         var failing = all.gauge(
                 "roster_problem", "1 while this server has this kind of problem; roster status shows the reason");
         for (Problem.Kind kind : Problem.Kind.values()) {
-            failing.add(present.stream().anyMatch(each -> each.kind() == kind) ? 1 : 0, "kind", Series.label(kind));
+            failing.add(present.stream().anyMatch(each -> each.kind() == kind) ? 1 : 0, "kind", kind.label());
         }
         List<ServiceName> services = fanouts.unavailableServices();
         all.gauge("roster_unavailable_services", "Services without a healthy instance for a subscriber of this server")

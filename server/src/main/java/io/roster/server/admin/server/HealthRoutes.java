@@ -6,15 +6,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.outcome.Problem;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
-public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView> durableLog, Members members)
+public record HealthRoutes(
+        Supplier<ServerState> state,
+        Supplier<DurableLogView> durableLog,
+        Members members,
+        Supplier<List<Problem>> problems)
         implements Feature {
 
     /**
@@ -22,9 +28,10 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
      *
      * @param durable what is wrong with the durable data; the server still serves everything else
      * @param cluster what a starting server waits for, or why it is cut off from the others
+     * @param problems only their kinds, because the caller is not authenticated
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    private record Health(String status, String durable, String cluster) {}
+    private record Health(String status, String durable, String cluster, List<String> problems) {}
 
     @Override
     public void addHealthRoutes(Router router) {
@@ -36,31 +43,45 @@ public record HealthRoutes(Supplier<ServerState> state, Supplier<DurableLogView>
     }
 
     private void live(Exchange exchange) {
-        exchange.json(200, new Health("live", "", ""));
+        exchange.json(200, new Health("live", "", "", List.of()));
     }
 
     public void ready(Exchange exchange) {
         ServerState now = state.get();
-        exchange.json(
-                now == ServerState.READY ? 200 : 503,
-                new Health(now.text(), durableLog.get().trouble(), members.problem()));
+        exchange.json(now == ServerState.READY ? 200 : 503, health(now.text()));
     }
 
     /** For load balancers in front of pipelines, which need a member that can decide. */
     private void readyWithQuorum(Exchange exchange) {
-        if (state.get() == ServerState.READY && members.readIndex().mayBeStale()) {
-            exchange.json(503, new Health("no quorum", durableLog.get().trouble(), members.problem()));
+        boolean isStale = members.readIndex().mayBeStale();
+        if (state.get() == ServerState.READY
+                && (isStale || !durableLog.get().problem().isEmpty())) {
+            exchange.json(503, health(isStale ? "no quorum" : "read-only"));
         } else {
             ready(exchange);
         }
     }
 
+    private Health health(String status) {
+        return new Health(
+                status,
+                durableLog.get().trouble(),
+                members.problem(),
+                problems.get().stream()
+                        .map(each -> each.kind().label())
+                        .distinct()
+                        .toList());
+    }
+
     /** Any other request to a server that starts. */
     public void notYet(Exchange exchange) {
-        String reason = members.problem();
+        String reason = members.problem().isEmpty() ? durableLog.get().problem() : members.problem();
         PlainApi.writeError(
                 exchange,
                 503,
-                members.isRemoved() ? reason : "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
+                members.isRemoved()
+                        ? reason
+                        : "the server is starting"
+                                + (reason.isEmpty() ? "" : ": " + reason + ". Run roster status at another member"));
     }
 }

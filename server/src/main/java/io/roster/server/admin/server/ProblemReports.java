@@ -69,7 +69,11 @@ public final class ProblemReports {
                 .findAny()
                 .orElse("");
         for (Problem problem : problems.get()) {
-            report.addProblemsBuilder().setMember(self).setKind(kind(problem)).setReason(problem.reason());
+            report.addProblemsBuilder()
+                    .setMember(self)
+                    .setKind(kind(problem))
+                    .setReason(problem.reason())
+                    .setRemedy(problem.remedy());
         }
         Set<ServiceName> services = new TreeSet<>(fanouts.unavailableServices());
         others.byServer().forEach((member, summary) -> {
@@ -89,16 +93,6 @@ public final class ProblemReports {
     }
 
     private static MemberProblem.Kind kind(Problem problem) {
-        return switch (problem.kind()) {
-            case RAFT_SNAPSHOT -> MemberProblem.Kind.KIND_RAFT_SNAPSHOT;
-            case REGISTRY_SNAPSHOT -> MemberProblem.Kind.KIND_REGISTRY_SNAPSHOT;
-            case AUDIT_LOG -> MemberProblem.Kind.KIND_AUDIT_LOG;
-            case SECRETS -> MemberProblem.Kind.KIND_SECRETS;
-            case FILE_RELOAD -> MemberProblem.Kind.KIND_FILE_RELOAD;
-            case IDENTITY_PROVIDER -> MemberProblem.Kind.KIND_IDENTITY_PROVIDER;
-            case LOG_NOT_APPLIED -> MemberProblem.Kind.KIND_LOG_NOT_APPLIED;
-            case CLOCK -> MemberProblem.Kind.KIND_CLOCK;
-            case MEMBER_LIST -> MemberProblem.Kind.KIND_MEMBER_LIST;
-        };
+        return MemberProblem.Kind.valueOf("KIND_" + problem.kind());
     }
 }

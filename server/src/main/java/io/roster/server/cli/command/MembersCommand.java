@@ -40,19 +40,22 @@ final class MembersCommand extends ServerCommand {
                         each.getRepairs(),
                         String.join(" ", each.getDifferentSettingsList())));
         table.print(out);
-        out.println("Raft log: " + Table.printable(text(members.getDurableLog())));
+        out.println("Raft log: " + Table.printable(text(members)));
         int version = members.getDurableLog().getClusterVersion();
         if (version > 0) {
             out.println("Cluster version: " + version);
         }
     }
 
-    static String text(DurableLog log) {
+    static String text(ListMembersResponse members) {
+        DurableLog log = members.getDurableLog();
         if (!log.getProblem().isEmpty()) {
             return log.getProblem();
         }
         if (log.getLeader().isEmpty()) {
-            return log.getTerm() == 0 ? "starts with the first change to durable data" : "no leader";
+            String absent =
+                    members.getMembersCount() > 1 ? "not created yet" : "starts with the first change to durable data";
+            return log.getTerm() == 0 ? absent : "no leader";
         }
         return log.getServersCount() > 1 ? "led by " + log.getLeader() : "on this server";
     }

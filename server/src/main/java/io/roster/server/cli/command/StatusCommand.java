@@ -35,7 +35,7 @@ final class StatusCommand extends ServerCommand {
                 members.getMembersCount() == 0
                         ? "none (standalone)"
                         : all.getServers() + " of " + members.getMembersCount() + " servers respond");
-        table.row("Raft log", MembersCommand.text(members.getDurableLog()));
+        table.row("Raft log", MembersCommand.text(members));
         table.row("Services", all.getServices());
         table.row(
                 "Instances",
@@ -63,7 +63,7 @@ final class StatusCommand extends ServerCommand {
         if (all.getPlainTextClientsCount() > 0) {
             table.row("Clients without TLS", String.join(", ", all.getPlainTextClientsList()));
         }
-        StatusProblems.addTo(table, all, members);
+        StatusProblems.addTo(table, all);
         print(all, table, out);
         invocation.warnIfIncomplete(all.getProblem());
         List<String> older = all.hasProblemReport()

@@ -98,7 +98,12 @@ public interface Members {
         return false;
     }
 
-    /** What is wrong with this server's list of members. */
+    /** Whether a majority may be running that cannot reach this server. */
+    default boolean isIsolated() {
+        return false;
+    }
+
+    /** What is wrong between this server and the other members. */
     default Stream<Problem> problems() {
         return Stream.empty();
     }

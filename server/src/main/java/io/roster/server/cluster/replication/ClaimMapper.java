@@ -112,6 +112,7 @@ public final class ClaimMapper {
                 stored.getStamp(),
                 stored.getTimedOut(),
                 stored.getFailing(),
+                stored.getOverdue(),
                 stored.hasInTrafficSinceMs()
                         ? new TrafficRecord(stored.getInTrafficSinceMs(), stored.getFormerIpsList())
                         : null);

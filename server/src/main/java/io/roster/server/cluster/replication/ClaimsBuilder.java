@@ -67,7 +67,8 @@ final class ClaimsBuilder {
                 .setSessionNumber(claim.sessionNumber())
                 .setStamp(claim.stamp())
                 .setTimedOut(claim.isTimedOut())
-                .setFailing(claim.isFailing());
+                .setFailing(claim.isFailing())
+                .setOverdue(claim.isOverdue());
         if (!key.cluster().equals(InstanceKey.DEFAULT_CLUSTER)) {
             added.setCluster(key.cluster());
         }

@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.server.client.ClientManager;
+import io.roster.server.client.Reconnects;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberInfo;
@@ -35,6 +36,9 @@ public final class Membership {
 
     private static final long CHECK_MS = 500;
 
+    /** More than the age of any beacon. */
+    private static final long CLOCK_TOLERANCE_MS = 10_000;
+
     private final ClusterConfig config;
     private final Registry registry;
     private final EventLoop loop;
@@ -59,6 +63,10 @@ public final class Membership {
     private long checkedMs;
 
     private final Majority majority = new Majority();
+    private final Partition partition;
+
+    /** Written by the loop. */
+    private volatile long clockLeadMs;
 
     private volatile MemberInfo.Phase phase = MemberInfo.Phase.JOINING;
 
@@ -93,6 +101,7 @@ public final class Membership {
         this.hasLog = hasLog;
         this.loop = registry.shards().get(0).loop();
         this.startMs = loop.nowMs();
+        this.partition = new Partition(members.self().name(), clients.reconnects(), startMs);
         this.feeds = new Feeds(registry, () -> view.beacon());
         FeedStart start = FeedStart.newBuilder()
                 .setProtocolVersion(ProtocolVersion.NEWEST)
@@ -215,6 +224,8 @@ public final class Membership {
         boolean seesMoves = current + 1 > size / 2 && loop.nowMs() - checkedMs < Link.SILENCE_MS;
         checkedMs = loop.nowMs();
 
+        partition.update(links.present(), size, seesMoves, checkedMs);
+
         links.withFormer().forEach(link -> link.check(seesMoves, links.isConnectedElsewhere(link.member())));
         context.clients()
                 .gracePeriods()
@@ -224,6 +235,8 @@ public final class Membership {
         context.clients().reconnects().expectInCluster(links.withFormer().anyMatch(Link::expectsReconnects));
         links.closeUnneeded();
         view = ClusterView.of(newViews(), next, newProblem(), links.present());
+        long ownMs = loop.wallClockMs();
+        clockLeadMs = seesMoves ? ownMs - view.wallClockMs(ownMs, CLOCK_TOLERANCE_MS) : 0;
     }
 
     private String newProblem() {
@@ -273,6 +286,16 @@ public final class Membership {
                     registry.clock().rising().begin(view.wallClockMs(loop.wallClockMs(), ServerClock.JUMP_MS));
                 },
                 loop::execute);
+    }
+
+    /** How far this server's clock is ahead of most members; 0 if they agree. Any thread. */
+    public long clockLeadMs() {
+        return clockLeadMs;
+    }
+
+    /** See {@link Reconnects#isIsolated}. Any thread. */
+    public boolean isIsolated() {
+        return context.clients().reconnects().isIsolated();
     }
 
     /** See {@link ClusterView#wallClockMs(long)}. Any thread. */

@@ -56,6 +56,9 @@ final class ClusterReadIndex implements ReadIndex {
     /** Null while a round runs. */
     private EventLoop.@Nullable Timer pause;
 
+    /** Why the last round has failed, or why the present one is late. */
+    private volatile Sentence lastFailure = ErrorText.NO_QUORUM.of();
+
     private volatile boolean isClosed;
 
     /** Those that came between the starts of two rounds. */
@@ -106,6 +109,11 @@ final class ClusterReadIndex implements ReadIndex {
         return ageMs < STALE_MS ? 0 : ageMs;
     }
 
+    /** Empty if this member is current. */
+    String whyStale() {
+        return mayBeStale() ? lastFailure.text() : "";
+    }
+
     /** The pause after a failure stays, or callers would keep a member without a quorum busy. */
     private void hurry() {
         if (pause != null && confirmedRound == rounds) {
@@ -140,12 +148,14 @@ final class ClusterReadIndex implements ReadIndex {
     private void onConfirmed(long number, long startMs) {
         confirmedAtMs = startMs;
         confirmedRound = number;
+        lastFailure = ErrorText.NO_QUORUM.of();
         List<Callers> served = take(callers -> callers.mark() < number);
         pause = loop.after(hasCallers() ? 0 : PERIOD_MS, this::beginRound);
         served.forEach(callers -> callers.confirmed().complete(null));
     }
 
     private void onFailed(Sentence reason) {
+        lastFailure = reason;
         pause = loop.after(RETRY_MS, this::beginRound);
         long lateMs = loop.nowMs() - (isOpening.getAsBoolean() ? OPENING_TIMEOUT_MS : TIMEOUT_MS);
         for (Callers late : take(callers -> callers.sinceMs() <= lateMs)) {

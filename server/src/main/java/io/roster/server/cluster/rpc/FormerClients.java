@@ -129,6 +129,9 @@ public final class FormerClients {
                 StoredClient client =
                         clients.computeIfAbsent(claim.client().id(), id -> stored(claim.client(), clients.size()));
                 service.addClaims(StoredMapper.claim(claim.instance(), client.getIndex(), claim.stamp()));
+                if (claim.isFailing()) {
+                    service.addFailing(StoredMapper.key(claim.instance().key()));
+                }
             }
             services.add(Record.newBuilder().setService(service).build());
         });

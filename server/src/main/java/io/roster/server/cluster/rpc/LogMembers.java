@@ -10,6 +10,7 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
+import io.roster.server.client.Reconnects;
 import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
@@ -17,7 +18,7 @@ import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogPeers;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,12 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
     /** Null if this server keeps no durable data. */
     private final @Nullable DurableStore durable;
 
+    private final Reconnects reconnects;
     private volatile @Nullable Handler handler;
+    private volatile boolean isStopping;
 
-    public LogMembers(KnownMembers known, MemberCalls calls, @Nullable DurableStore durable) {
+    public LogMembers(KnownMembers known, MemberCalls calls, @Nullable DurableStore durable, Reconnects reconnects) {
+        this.reconnects = reconnects;
         this.durable = durable;
         this.known = known;
         this.calls = calls;
@@ -83,28 +87,37 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
         return calls.reach(member, transport -> transport.callLog(call, timeoutMs));
     }
 
-    /** Completes with whether another member has a log; empty if too few answer to know. */
-    public CompletableFuture<Optional<Boolean>> isLogElsewhere() {
-        return statuses()
-                .thenApply(all -> Optional.of(all.stream().anyMatch(LogStatus::getHasLog))
-                        .filter(isFound -> isFound || all.size() + 1 > size() / 2));
+    @Override
+    public boolean isUnreachable() {
+        return reconnects.isIsolated();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return isStopping;
+    }
+
+    public void onStopping() {
+        isStopping = true;
     }
 
     /** Completes with the last entry of the log that a majority has; -1 if no other member that can be reached leads it. */
     CompletableFuture<Long> committed() {
         return statuses()
-                .thenApply(all ->
-                        all.stream().mapToLong(LogStatus::getCommitted).max().orElse(-1));
+                .thenApply(all -> all.values().stream()
+                        .mapToLong(LogStatus::getCommitted)
+                        .max()
+                        .orElse(-1));
     }
 
     /** What the members that can be reached say of their copies of the log. */
-    private CompletableFuture<List<LogStatus>> statuses() {
+    CompletableFuture<Map<String, LogStatus>> statuses() {
         LogCall question = LogCall.newBuilder()
                 .setStatus(LogStatusRequest.getDefaultInstance())
                 .build();
         return calls.ask(others(), DurableLogGrpc.getCallMethod(), question, STATUS_TIMEOUT_MS)
                 .thenApply(answers ->
-                        answers.values().stream().map(LogAnswer::getStatus).toList());
+                        answers.map((member, answer) -> answer.getStatus()).byServer());
     }
 
     /** See {@link Handler#onRefused}. */
@@ -148,6 +161,7 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
             return CompletableFuture.completedFuture(LogAnswer.newBuilder()
                     .setStatus(LogStatus.newBuilder()
                             .setHasLog(durable != null && durable.hasLog())
+                            .setHadData(durable != null && durable.hasLostData())
                             .setVersion(FormatVersions.KNOWN.newest())
                             .setCommitted(-1))
                     .build());

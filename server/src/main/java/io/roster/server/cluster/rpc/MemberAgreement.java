@@ -242,7 +242,9 @@ public final class MemberAgreement implements AutoCloseable {
 
     private void round() {
         try {
+            // Until there is data to protect, the lists alone decide, so all addresses may change at once.
             if (durable != null
+                    && (!durable.isUnused() || known.present().isInLog())
                     && durable.view()
                             .leader()
                             .equals(known.present().members().self().name())) {

@@ -78,7 +78,7 @@ public final class MemberChanges {
     private record Plan(@Nullable DurableStore store, AgreedMembers before, MemberEffect effect) {}
 
     public boolean arePossible() {
-        return source.isFile() || agreement.known().present().isInLog();
+        return source.isFile() || agreement.storeWithLog() != null;
     }
 
     public CompletableFuture<MemberEffect> check(String address, Change change) {

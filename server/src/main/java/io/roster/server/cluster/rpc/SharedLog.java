@@ -3,16 +3,19 @@
 package io.roster.server.cluster.rpc;
 
 import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.replication.Membership;
 import io.roster.server.config.ReadIndex;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.SentenceException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects this server's Raft log with that of the other members. Thread: any. */
 public final class SharedLog implements AutoCloseable {
-
-    private static final long CHECK_MS = 3_000;
 
     private static final long SEARCH_MS = 200;
 
@@ -41,7 +42,7 @@ public final class SharedLog implements AutoCloseable {
     private final @Nullable DurableStore durable;
 
     private final @Nullable ClusterReadIndex readIndex;
-    private volatile EventLoop.@Nullable Timer timer;
+    private volatile boolean isClosed;
 
     public SharedLog(
             Membership membership,
@@ -58,17 +59,12 @@ public final class SharedLog implements AutoCloseable {
                 durable == null ? null : new ClusterReadIndex(loop, () -> confirmCurrent(durable), durable::isOpening);
     }
 
-    /** From now on the log is opened when another member has one. Called before the cluster port opens. */
+    /** Starts to confirm that this member is current. Called before the cluster port opens. */
     public void start() {
         if (durable == null || readIndex == null) {
             return;
         }
-        // A member may get its log later than this server starts, for example from a backup.
-        timer = loop.every(CHECK_MS, () -> {
-            if (membership.view().isLogElsewhere() && !durable.isOpen()) {
-                durable.openForOthers();
-            }
-        });
+        durable.explainWith(() -> whyNotWritable(durable));
         readIndex.start();
     }
 
@@ -95,17 +91,55 @@ public final class SharedLog implements AutoCloseable {
         return others.size() + 1 > logMembers.size() / 2;
     }
 
-    /** Asks the others whether they have a durable log, until that is known. Completes after their first answers. */
+    /** Why this member may lack acknowledged changes; empty if it is current. */
+    public String whyStale() {
+        return readIndex == null ? "" : readIndex.whyStale();
+    }
+
+    private String whyNotWritable(DurableStore store) {
+        String stale = whyStale();
+        List<String> missing = membership.view().disconnected();
+        if (!stale.isEmpty() || store.isOpen() || missing.isEmpty()) {
+            return stale;
+        }
+        return "creating the Raft log needs all members of the cluster, but these are not connected: "
+                + String.join(", ", missing);
+    }
+
+    /**
+     * Asks the others about their logs whenever this server has no open one. A member may get its log at any time, for
+     * example from a backup. Completes after their first answers.
+     */
     public CompletableFuture<Void> find(DurableStore store) {
-        return logMembers.isLogElsewhere().thenAccept(known -> {
-            if (known.isPresent()) {
-                store.onOthers(known.get());
-            } else {
+        CompletableFuture<Void> asked = store.isOpen()
+                ? CompletableFuture.completedFuture(null)
+                : logMembers.statuses().thenAccept(others -> {
+                    store.onOthers(others, isQuorum(others));
+                    if (isFirstMeeting(store, others)) {
+                        store.openForOthers();
+                    }
+                });
+        return asked.whenComplete((done, failure) -> {
+            if (!isClosed) {
                 loop.after(SEARCH_MS, () -> {
                     var unused = find(store);
                 });
             }
         });
+    }
+
+    /** A member that has lost its data may await a restore. One of release 0.5 would not give up an unused log. */
+    private boolean isFirstMeeting(DurableStore store, Map<String, LogStatus> others) {
+        long serving = membership.view().members().stream()
+                .filter(each -> each.info().phase() == MemberInfo.Phase.SERVING)
+                .count();
+        return !others.isEmpty()
+                && others.size() + 1 >= logMembers.size()
+                && !store.hasLostData()
+                && !store.hasFailed()
+                && serving > others.size()
+                && others.values().stream()
+                        .allMatch(each -> each.getVersion() > FormatVersions.OLDEST_MEMBER && !each.getHadData());
     }
 
     /**
@@ -148,9 +182,7 @@ public final class SharedLog implements AutoCloseable {
 
     @Override
     public void close() {
-        if (timer != null) {
-            timer.cancel();
-        }
+        isClosed = true;
         if (readIndex != null) {
             readIndex.close();
         }

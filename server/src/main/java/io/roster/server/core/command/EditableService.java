@@ -5,6 +5,7 @@ package io.roster.server.core.command;
 import io.roster.server.client.Client;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,6 +22,9 @@ public interface EditableService {
 
     /** Replaces all registrations of the client in this service; the lease is null if a stream keeps them alive. */
     void replace(Client client, List<Instance> instances, @Nullable Lease lease);
+
+    /** Removes the registrations of an instance that are left from ended connections; see {@link Tombstone}. */
+    void deregisterAbandoned(Client client, InstanceKey sent);
 
     /** Removes registrations: all of them or, if one does not exist (NOT_FOUND), none. */
     void deregister(List<ClaimKey> claims);

@@ -5,6 +5,7 @@ package io.roster.server.core.command;
 import io.roster.server.client.Client;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
@@ -44,12 +45,20 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
      * Replaces all registrations of a client in a service. An empty list removes them.
      *
      * @param lease the lease that heartbeats renew, or null if the client's stream keeps the instances alive
+     * @param deregistered an instance that the client deregisters, which it may have registered on an earlier
+     *     connection
      */
     record ReplaceInstances(
             ServiceName service,
             Client client,
             List<Instance> instances,
-            @Nullable Lease lease) implements EphemeralCommand<@Nullable Void> {
+            @Nullable Lease lease,
+            @Nullable InstanceKey deregistered)
+            implements EphemeralCommand<@Nullable Void> {
+
+        public ReplaceInstances(ServiceName service, Client client, List<Instance> instances, @Nullable Lease lease) {
+            this(service, client, instances, lease, null);
+        }
 
         /** Replaces registrations that the client's stream keeps alive. */
         public ReplaceInstances(ServiceName service, Client client, List<Instance> instances) {
@@ -59,6 +68,9 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
         @Override
         public @Nullable Void applyTo(EditableService target) {
             target.replace(client, instances, lease);
+            if (deregistered != null) {
+                target.deregisterAbandoned(client, deregistered);
+            }
             return null;
         }
     }

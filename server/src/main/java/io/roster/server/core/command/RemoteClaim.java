@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param stamp see {@code StampClock}
  * @param isTimedOut whether heartbeats are missing, so that the instance counts as unhealthy
  * @param isFailing whether the other server's health check of the instance fails
+ * @param isOverdue whether the other server keeps it only because it is in the minority
  * @param traffic null if the other server has sent none
  */
 public record RemoteClaim(
@@ -22,5 +23,6 @@ public record RemoteClaim(
         long stamp,
         boolean isTimedOut,
         boolean isFailing,
+        boolean isOverdue,
         @Nullable TrafficRecord traffic)
         implements ClientAction {}

@@ -3,4 +3,11 @@
 package io.roster.server.core.command;
 
 /** A deregistration that the servers of a cluster remember. It ends each registration with this key that is not after it. */
-public record Tombstone(ClaimKey claim, int sessionNumber, long stamp) implements ClientAction {}
+public record Tombstone(ClaimKey claim, int sessionNumber, long stamp) implements ClientAction {
+
+    /**
+     * In place of a client's id, stands for all clients that have no session and have lost their connection. A Nacos
+     * client gets a new id with each connection, so its deregistration cannot name the earlier ones.
+     */
+    public static final String ABANDONED = "";
+}

@@ -177,10 +177,9 @@ final class Claims {
                 heartbeats,
                 client.sessionNumber(),
                 stampFor(request, service, former));
-        if (former != null) {
-            // Its next health check decides again.
-            claim.failing(former.isFailing());
-        }
+        Registration checked = service.instances().newest(instance.key());
+        // Only a passing check heals an instance. A client that reconnects may have another id.
+        claim.failing(checked != null && checked.isFailing());
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
             return false;
@@ -317,7 +316,9 @@ final class Claims {
         claim.renew(nowMs);
         claim.client().touch(nowMs);
         claim.suspicion(Suspicion.NONE);
-        if (claim.isHeld()) {
+        if (claim.isHeld() || claim.hasOverdueLease) {
+            // This also sends it again to the members that have ignored it.
+            claim.hasOverdueLease = false;
             claim.state().markTimedOut(claim, false);
         } else if (claim.isTimedOut()) {
             claim.state().markTimedOut(claim, false);

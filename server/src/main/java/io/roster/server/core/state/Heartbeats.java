@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.Reconnects;
 import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Lease;
@@ -26,6 +27,7 @@ final class Heartbeats {
     private long receivingSinceMs;
 
     private BooleanSupplier expectsReconnects = () -> false;
+    private BooleanSupplier isInMinority = () -> false;
 
     Heartbeats(EventLoop loop, Claims claims, SelfPreservation selfPreservation) {
         this.loop = loop;
@@ -34,9 +36,14 @@ final class Heartbeats {
         this.receivingSinceMs = loop.nowMs();
     }
 
-    /** Sets when the leases of clients that are reconnecting do not time out. */
-    void awaitReconnects(BooleanSupplier areExpected) {
-        expectsReconnects = areExpected;
+    /** Sets when leases do not time out. */
+    void awaitReconnects(Reconnects reconnects) {
+        expectsReconnects = reconnects::areExpected;
+        isInMinority = reconnects::isInMinority;
+    }
+
+    boolean isInMinority() {
+        return isInMinority.getAsBoolean();
     }
 
     LeasedServices services() {
@@ -110,7 +117,13 @@ final class Heartbeats {
         if (claim.lastHeartbeatMs() != heartbeatMs) {
             return;
         }
-        if (decision == HealthDecision.REMOVE || !isAsked(claim)) {
+        if (isInMinority()) {
+            // Its heartbeats may reach another member, so only a crash counts. Each check looks for one.
+            claim.hasOverdueLease = true;
+            if (claim.suspicion() != Suspicion.ASKED && selfPreservation.asks(claim)) {
+                claim.suspicion(Suspicion.ASKED);
+            }
+        } else if (decision == HealthDecision.REMOVE || !isAsked(claim)) {
             lose(claim, decision, silenceMs);
         }
     }
@@ -145,7 +158,7 @@ final class Heartbeats {
     }
 
     private void lose(Registration claim, HealthDecision decision, long silenceMs) {
-        if (selfPreservation.holdsBack(claim, decision)) {
+        if (isInMinority() || selfPreservation.holdsBack(claim, decision)) {
             return;
         }
         log.info(

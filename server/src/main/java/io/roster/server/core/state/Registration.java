@@ -63,6 +63,9 @@ public final class Registration extends ClientRegistration implements ClientActi
     private boolean held;
     private boolean failing;
 
+    /** See {@link #isOverdue}. */
+    boolean hasOverdueLease;
+
     /** Whether {@link #renewedMs} is the time of a reconnect. */
     private boolean reconnected;
 
@@ -303,6 +306,14 @@ public final class Registration extends ClientRegistration implements ClientActi
         return client() instanceof RemoteClient remote && !remote.home().isConnected();
     }
 
+    /** Whether its client has no session and has lost its connection, so that it can return only with another id. */
+    boolean isAbandoned() {
+        if (client instanceof ConnectionBasedClient stream) {
+            return stream.session() == null && (stream.isClosed() || stream.disconnectedAtMs() != null);
+        }
+        return isOrphan() && !isLeased() && ((RemoteClient) client).session() == null;
+    }
+
     /** Whether this server sends it to the other servers. They receive persistent instances through the durable log. */
     public boolean isOwn() {
         return !isRemote() && !instance().isPersistent();
@@ -321,7 +332,7 @@ public final class Registration extends ClientRegistration implements ClientActi
         timedOut = isTimedOut;
     }
 
-    /** Whether the server's health check of the instance fails. A persistent instance is registered as unhealthy instead. */
+    /** Whether the server's health check of the instance fails. */
     public boolean isFailing() {
         return failing;
     }
@@ -340,7 +351,12 @@ public final class Registration extends ClientRegistration implements ClientActi
         suspicion = (byte) now.ordinal();
     }
 
-    /** Whether another client has registered the instance later. Any thread. */
+    /** Whether only {@link Reconnects#isInMinority} keeps it. */
+    public boolean isOverdue() {
+        return hasOverdueLease || (client instanceof ConnectionBasedClient stream && stream.isOverdue());
+    }
+
+    @Override
     public boolean wasReplaced() {
         return wasReplaced;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.Reconnects;
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +53,8 @@ public final class RegistryShard {
     private final ShardState state;
     private final Batch batch;
     private final RegistryCounters counters;
+    private final SavedRemovals savedRemovals;
+    private final CheckFailures failures;
 
     /** Saved values whose instances the durable log may still restore. */
     private final List<Runnable> beforeBegin = new ArrayList<>();
@@ -69,6 +71,8 @@ public final class RegistryShard {
             long epoch) {
         this.loop = loop;
         this.counters = counters;
+        this.savedRemovals = new SavedRemovals(loop);
+        this.failures = new CheckFailures(this, limits.checked());
         this.batch = new Batch(
                 loop,
                 clock,
@@ -133,7 +137,7 @@ public final class RegistryShard {
         if (changed == null) {
             ack.doneSafely(Outcome.applied(services().snapshot(name).revision(), value));
         } else {
-            batch.acknowledge(changed, value, ack);
+            batch.acknowledge(changed, value, savedRemovals.after(ack));
             dropIfUnused(changed);
             batch.endIfLarge();
         }
@@ -226,6 +230,9 @@ public final class RegistryShard {
      */
     public void expireHeldRemovals(long elapsedMs) {
         assert loop.inLoop();
+        if (state.heartbeats.isInMinority()) {
+            return;
+        }
         loop.inSlices(
                 List.copyOf(state.selfPreservation.services()).iterator(),
                 CHECK_SLICE,
@@ -274,18 +281,14 @@ public final class RegistryShard {
         return state.selfPreservation.views();
     }
 
-    /**
-     * The server accepts clients from now on: their registrations are newer than all restored ones.
-     *
-     * @param expectsReconnects see {@link io.roster.server.client.Reconnects}
-     */
-    public void begin(BooleanSupplier expectsReconnects) {
+    /** The server accepts clients from now on: their registrations are newer than all restored ones. */
+    public void begin(Reconnects reconnects) {
         assert loop.inLoop();
         state.claims.stamps().begin();
         beforeBegin.forEach(Runnable::run);
         beforeBegin.clear();
         batch.begin();
-        state.heartbeats.awaitReconnects(expectsReconnects);
+        state.heartbeats.awaitReconnects(reconnects);
         batch.history().start(System.currentTimeMillis(), loop.wallClockMs());
     }
 
@@ -371,6 +374,11 @@ public final class RegistryShard {
         beforeBegin.add(restore);
     }
 
+    public CheckFailures failures() {
+        assert loop.inLoop();
+        return failures;
+    }
+
     /** An instance as health checks need it; null if it is not registered. */
     public @Nullable CheckedInstance checked(ServiceName name, InstanceKey key) {
         assert loop.inLoop();
@@ -398,10 +406,13 @@ public final class RegistryShard {
         return keys;
     }
 
-    /** Reports each claim that ends or gets other values after it was copied or restored, before the change is acknowledged. */
-    public void onSavedClaimEnded(Consumer<Registration> listener) {
+    /**
+     * Reports each claim that ends or gets other values after it was copied or restored. The change is acknowledged
+     * when the listener's future has completed.
+     */
+    public void onSavedClaimEnded(Function<Registration, CompletableFuture<?>> listener) {
         assert loop.inLoop();
-        state.claims.onSavedEnded(listener);
+        state.claims.onSavedEnded(claim -> savedRemovals.onRecording(listener.apply(claim)));
     }
 
     /** The recent deregistrations that other servers must know. */
@@ -431,7 +442,9 @@ public final class RegistryShard {
                 COPY_SLICE,
                 service -> {
                     ServiceRecord copy = ServiceRecord.of(service);
-                    if (!copy.claims().isEmpty() || !copy.traffic().isEmpty()) {
+                    if (!copy.claims().isEmpty()
+                            || !copy.traffic().isEmpty()
+                            || !copy.failing().isEmpty()) {
                         copied.add(copy);
                     }
                     return 1 + service.claimCount();

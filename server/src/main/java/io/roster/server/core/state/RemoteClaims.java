@@ -78,7 +78,10 @@ final class RemoteClaims {
             });
         }
         change.claims().forEach((key, wanted) -> {
-            if (wanted.size() == 1 && service.claims(key).isEmpty() && !isDeregistered(service, wanted.get(0))) {
+            if (wanted.size() == 1
+                    && !wanted.get(0).isOverdue()
+                    && service.claims(key).isEmpty()
+                    && !isDeregistered(service, wanted.get(0))) {
                 // Most registrations of a server that has just connected.
                 add(service, home, wanted.get(0), null);
                 return;
@@ -110,7 +113,11 @@ final class RemoteClaims {
         tombstones.add(service.name(), tombstone);
         InstanceKey key = tombstone.claim().key();
         for (Registration claim : service.claims(key)) {
-            if (claim.client().id().equals(tombstone.claim().clientId()) && !claim.isAfter(tombstone)) {
+            String named = tombstone.claim().clientId();
+            boolean isNamed = named.equals(Tombstone.ABANDONED)
+                    ? claim.isAbandoned()
+                    : claim.client().id().equals(named);
+            if (isNamed && !claim.isAfter(tombstone)) {
                 removeFor(tombstone, claim);
                 sendTombstones(service, key);
             }
@@ -181,6 +188,7 @@ final class RemoteClaims {
                 moved.stamp(),
                 moved.isTimedOut(),
                 moved.isFailing(),
+                /* isOverdue= */ false,
                 moved.traffic());
         add(service, owner, claim, moved);
         if (former instanceof RemoteClient remote) {
@@ -204,6 +212,10 @@ final class RemoteClaims {
                 service.setTraffic(former, remote.traffic());
             }
             removeReplaced(former);
+            return;
+        }
+        if (remote.isOverdue() && former == null) {
+            // This server has seen its client end or move, which the sender is about to learn.
             return;
         }
         boolean isDeregistered = isDeregistered(service, remote);
@@ -357,6 +369,20 @@ final class RemoteClaims {
         // The client may move to a server that still has the claim. Other clients cannot be taken over.
         if (claim.isLeased() || claim.client().sessionNumber() > 0) {
             addTombstone(claim, claim.client().sessionNumber(), StampClock.afterAllMoves(claim.stamp()));
+        }
+    }
+
+    /** See {@link Tombstone#ABANDONED}. */
+    void deregisterAbandoned(ServiceState service, InstanceKey key) {
+        service.claims(key).stream().filter(Registration::isAbandoned).forEach(this::remove);
+        if (listener != null) {
+            tombstones.add(
+                    service.name(),
+                    new Tombstone(
+                            new ClaimKey(Tombstone.ABANDONED, key),
+                            0,
+                            claims.stamps().next()));
+            sendTombstones(service, key);
         }
     }
 

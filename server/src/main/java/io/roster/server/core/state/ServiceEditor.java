@@ -21,6 +21,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.SlowStart;
@@ -31,6 +32,7 @@ import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -137,7 +139,21 @@ final class ServiceEditor implements EditableService {
         for (Registration former : before) {
             if (!kept.contains(former.instance().key())) {
                 shard.remoteClaims.deregister(former);
+                if (lease == null && !instances.isEmpty() && !MigrationMarks.isCopy(former.instance())) {
+                    // A Nacos client deregisters a part of its batch by registering the rest.
+                    shard.remoteClaims.deregisterAbandoned(
+                            held(), former.instance().key());
+                }
             }
+        }
+    }
+
+    @Override
+    public void deregisterAbandoned(Client client, InstanceKey sent) {
+        if (state != null) {
+            Instance listed =
+                    shard.addresses.corrected(settings(), client, new Instance(sent, 1, true, true, Map.of()));
+            shard.remoteClaims.deregisterAbandoned(state, listed.key());
         }
     }
 
@@ -243,13 +259,16 @@ final class ServiceEditor implements EditableService {
             }
         }
         for (Instance instance : change.registered()) {
+            Registration before = service.instances().newest(instance.key());
             Client owner;
             do {
                 // It may end as idle during a pause of this thread.
                 owner = change.owners().apply(instance.key());
             } while (!shard.claims.register(service, new RegistrationRequest(owner, instance, null)));
-            // The stored health counts until the check has a new result.
-            setCheckResult(new ClaimKey(owner.id(), instance.key()), false);
+            if (before != null && before.instance().isHealthy() != instance.isHealthy()) {
+                // A new stored health counts until the check has a new result.
+                setCheckResult(new ClaimKey(owner.id(), instance.key()), false);
+            }
         }
         change.overrides().forEach((key, override) -> override(service, key, override));
         change.removedOverrides().forEach(key -> override(service, key, null));

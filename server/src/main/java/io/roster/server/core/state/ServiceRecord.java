@@ -8,8 +8,10 @@ import io.roster.server.core.model.ServiceName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The ephemeral registrations that this server's clients have in one service at one moment, to be saved. Other threads may read
@@ -17,14 +19,23 @@ import java.util.Map;
  *
  * @param claims the oldest claim of each instance first
  * @param traffic of the instances that have any, including persistent ones
+ * @param failing the newest claims of the instances whose health checks fail, including persistent ones
  */
-public record ServiceRecord(ServiceName name, List<Registration> claims, Map<InstanceKey, TrafficRecord> traffic) {
+public record ServiceRecord(
+        ServiceName name,
+        List<Registration> claims,
+        Map<InstanceKey, TrafficRecord> traffic,
+        Set<Registration> failing) {
 
     /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
     static ServiceRecord of(ServiceState service) {
         List<Registration> all = new ArrayList<>(service.claimCount());
         Map<InstanceKey, TrafficRecord> traffic = new HashMap<>();
+        Set<Registration> failing = new HashSet<>();
         for (Registration head : service.instances().newest()) {
+            if (head.isFailing() && !head.isRemote()) {
+                failing.add(head);
+            }
             TrafficRecord own = head.isOwn() ? head.traffic() : null;
             if (own != null && !own.equals(TrafficRecord.NONE)) {
                 traffic.put(head.instance().key(), own);
@@ -40,6 +51,6 @@ public record ServiceRecord(ServiceName name, List<Registration> claims, Map<Ins
                 Collections.reverse(all.subList(first, all.size()));
             }
         }
-        return new ServiceRecord(service.name(), all, Map.copyOf(traffic));
+        return new ServiceRecord(service.name(), all, Map.copyOf(traffic), Set.copyOf(failing));
     }
 }

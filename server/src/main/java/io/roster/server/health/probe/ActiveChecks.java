@@ -9,6 +9,7 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.CheckFailures;
 import io.roster.server.core.state.CheckListener;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
@@ -96,7 +97,8 @@ public final class ActiveChecks {
         }
         if (settings.isLostAsked()) {
             clients.gracePeriods().onStreamLost(lost::onStreamLost);
-            answering = new AnsweringPrograms(registry.limits().checked(), first, programs, settings.nacosGraceMs());
+            answering = new AnsweringPrograms(
+                    registry.limits().checked(), first, programs, settings.nacosGraceMs(), clients.reconnects());
         }
         shards = List.copyOf(all);
     }
@@ -114,6 +116,15 @@ public final class ActiveChecks {
     /** The health checks of a service as this server sees them, sorted by instance. */
     public CompletableFuture<List<CheckView>> views(ServiceName service) {
         return EventLoop.gather(shards, ShardChecks::loop, checks -> checks.views(service));
+    }
+
+    /** The persistent instances whose checks fail. */
+    public CompletableFuture<List<CheckFailures.Failure>> persistentFailures() {
+        return EventLoop.gather(shards, ShardChecks::loop, ShardChecks::persistentFailures);
+    }
+
+    public boolean hasStarted() {
+        return !shards.isEmpty();
     }
 
     /** Connects to an instance once, for another server of the cluster. The same addresses are allowed as for this server. */

@@ -5,11 +5,11 @@ package io.roster.server.health.probe;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.Reachability.Address;
+import io.roster.server.client.Reconnects;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.state.Finding;
-import io.roster.server.core.state.Registration;
 import io.roster.server.loop.EventLoop;
 import java.util.Map;
 
@@ -20,7 +20,8 @@ import java.util.Map;
  * @param loop the loop of {@code programs}
  * @param keptMs how long the instances stay at most
  */
-record AnsweringPrograms(CheckedNetworks networks, EventLoop loop, ProgramProbes programs, long keptMs) {
+record AnsweringPrograms(
+        CheckedNetworks networks, EventLoop loop, ProgramProbes programs, long keptMs, Reconnects reconnects) {
     /** A program that ends meanwhile is removed after one to two times this time. */
     private static final int ASK_MS = 1_500;
 
@@ -40,7 +41,7 @@ record AnsweringPrograms(CheckedNetworks networks, EventLoop loop, ProgramProbes
         boolean hasNoSession = client instanceof RemoteClient remote
                 ? !remote.isLeased() && remote.session() == null
                 : client instanceof ConnectionBasedClient stream && stream.session() == null;
-        return hasNoSession && client.registrations().stream().anyMatch(each -> !((Registration) each).wasReplaced());
+        return hasNoSession && client.registrations().stream().anyMatch(each -> !each.wasReplaced());
     }
 
     /** The wait for one client. Confined to the loop. */
@@ -48,7 +49,7 @@ record AnsweringPrograms(CheckedNetworks networks, EventLoop loop, ProgramProbes
         private final Client client;
         private final Map<Address, HealthCheck> addresses;
         private final Runnable release;
-        private final EventLoop.Timer deadline;
+        private EventLoop.Timer deadline;
         private int unanswered;
         private boolean isAlive;
         private boolean isOver;
@@ -57,7 +58,15 @@ record AnsweringPrograms(CheckedNetworks networks, EventLoop loop, ProgramProbes
             this.client = client;
             this.addresses = addresses;
             this.release = release;
-            this.deadline = loop.after(keptMs, this::end);
+            this.deadline = loop.after(keptMs, this::onDeadline);
+        }
+
+        private void onDeadline() {
+            if (reconnects.isInMinority()) {
+                deadline = loop.after(ASK_MS, this::onDeadline);
+            } else {
+                end();
+            }
         }
 
         void askIn(long delayMs) {

@@ -4,7 +4,6 @@ package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.DurableCommand.SetHealth;
-import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
@@ -22,8 +21,6 @@ import org.slf4j.LoggerFactory;
 final class HealthUpdater {
 
     private static final Logger log = LoggerFactory.getLogger(HealthUpdater.class);
-
-    private static final int SPARE_INTERVALS = 3;
 
     private final RegistryShard shard;
     private final EventLoop loop;
@@ -107,7 +104,7 @@ final class HealthUpdater {
     }
 
     /**
-     * A result is kept in memory; a restarted server finds it out again. Only an instance that is stored as unhealthy needs a
+     * A result is part of the saved state, not of the Raft log. Only an instance that is stored as unhealthy needs a
      * durable change to become healthy.
      */
     private void set(ProbeTarget target, Registration claim, boolean isHealthy, Ack<@Nullable Void> ack) {
@@ -122,23 +119,21 @@ final class HealthUpdater {
     }
 
     private void share(ProbeTarget target, boolean isFailing) {
-        target.sharedMs = loop.nowMs();
+
         context.peers().share(target.service, target.key, isFailing);
     }
 
     /**
      * Called once in each interval. The server that checks a persistent instance repeats its failure, for members that have missed
-     * it. The others forget a failure that is not repeated, but leave a new server enough time to find it out.
+     * it.
      */
     void keepShared(ProbeTarget target, Registration claim) {
         if (!claim.isFailing() || !claim.instance().isPersistent()) {
             return;
         }
-        HealthCheck check = target.check();
+
         if (context.peers().responsible(target.service, target.key).isEmpty()) {
             share(target, true);
-        } else if (loop.nowMs() - target.sharedMs > (check.fall().of() + SPARE_INTERVALS) * check.intervalMs()) {
-            shard.setCheckResult(claim, false, Ack.ignored());
         }
     }
 }

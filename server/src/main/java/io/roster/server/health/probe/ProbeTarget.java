@@ -34,7 +34,7 @@ final class ProbeTarget {
 
     long lastMs;
 
-    /** When the failure of a persistent instance was last sent or received. */
+    /** When the failure of a persistent instance was last received. */
     long sharedMs;
 
     /** Since when it has had its present health. */
@@ -61,6 +61,7 @@ final class ProbeTarget {
         this.service = service;
         this.key = key;
         this.sinceMs = nowMs;
+        this.sharedMs = nowMs;
     }
 
     /** The health check of the instance as it is now. */

@@ -10,6 +10,9 @@ import io.roster.server.health.heartbeat.InterceptResult;
 /** Skips the checks that another server of the cluster runs. */
 record ResponsibleServerInterceptor(CheckPeers peers) implements HealthCheckInterceptor {
 
+    /** A failure that is not repeated for so many intervals may be over. Only a check of its own tells this server. */
+    private static final int SPARE_INTERVALS = 3;
+
     @Override
     public InterceptResult intercept(HealthCheckTask task) {
         if (!(task instanceof ProbeTask probe)) {
@@ -20,7 +23,10 @@ record ResponsibleServerInterceptor(CheckPeers peers) implements HealthCheckInte
             return claim.isRemote() ? InterceptResult.skip("its client's server checks it") : InterceptResult.RUN;
         }
         String responsible = peers.responsible(probe.target().service, probe.target().key);
-        return responsible.isEmpty()
+        boolean isInDoubt = claim.isFailing()
+                && probe.nowMs() - probe.target().sharedMs
+                        > SPARE_INTERVALS * probe.target().check().intervalMs();
+        return responsible.isEmpty() || isInDoubt
                 ? InterceptResult.RUN
                 : InterceptResult.skip("server " + responsible + " checks it");
     }

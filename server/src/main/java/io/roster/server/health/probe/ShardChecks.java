@@ -5,6 +5,7 @@ package io.roster.server.health.probe;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.CheckFailures;
 import io.roster.server.core.state.CheckListener;
 import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Registration;
@@ -96,7 +97,8 @@ final class ShardChecks implements CheckListener {
         if (claim.instance().isPersistent()
                 || claim.instance().metadata().containsKey(HealthCheck.KEY)
                 || claim.settings().hasCheck()
-                || claim.isOverridden()) {
+                || claim.isOverridden()
+                || claim.isFailing()) {
             plan(claim.service(), claim.instance().key());
         }
         registered.accept(claim);
@@ -129,6 +131,10 @@ final class ShardChecks implements CheckListener {
         }
         if (target == null) {
             if (!instance.check().isSome()) {
+                if (instance.claim().isFailing()) {
+                    // The failure is from an earlier registration or run, which had a check.
+                    loop.execute(() -> clearFailure(shard.checked(service, key)));
+                }
                 return;
             }
             target = new ProbeTarget(service, key, loop.nowMs());
@@ -183,13 +189,28 @@ final class ShardChecks implements CheckListener {
             return instance;
         }
         remove(target);
+        clearFailure(instance);
+        return null;
+    }
+
+    /** Nothing else would make an instance without a check healthy again. */
+    private void clearFailure(@Nullable CheckedInstance instance) {
         if (instance != null
                 && instance.claim().isFailing()
-                && !instance.claim().isRemote()) {
-            // Nothing else would make it healthy again.
+                && !instance.claim().isRemote()
+                && !instance.check().isSome()) {
             shard.setCheckResult(instance.claim(), false, Ack.ignored());
         }
-        return null;
+    }
+
+    /** The persistent instances whose checks fail. */
+    List<CheckFailures.Failure> persistentFailures() {
+        return targets.values().stream()
+                .flatMap(ofService -> ofService.values().stream())
+                .filter(target -> shard.claims(target.service, target.key).stream()
+                        .anyMatch(claim -> claim.isFailing() && claim.instance().isPersistent()))
+                .map(target -> new CheckFailures.Failure(target.service, target.key))
+                .toList();
     }
 
     private void remove(ProbeTarget target) {

@@ -73,7 +73,7 @@ public final class EurekaProtocol implements Feature {
         var registrations = new EurekaRegistrations(commands, clients, catalogs);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
         this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
-        this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations);
+        this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations, clients.reconnects());
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(this::whyUnconfirmed);
         startupGrace.awaitLateClients(RETURN_MS);

@@ -5,6 +5,7 @@ package io.roster.server.protocol.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.client.Reconnects;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.model.HeartbeatLimits;
@@ -35,13 +36,16 @@ final class LeaseCalls {
     private final RegistrationDecoder decoder;
     private final EurekaRegistrations registrations;
     private final Deregistrations deregistrations;
+    private final Reconnects reconnects;
 
     LeaseCalls(
             Registry registry,
             AccessControl access,
             RegistrationDecoder decoder,
             EurekaRegistrations registrations,
-            Deregistrations deregistrations) {
+            Deregistrations deregistrations,
+            Reconnects reconnects) {
+        this.reconnects = reconnects;
         this.registry = registry;
         this.access = access;
         this.decoder = decoder;
@@ -123,6 +127,7 @@ final class LeaseCalls {
                     if (outcomes.isEmpty()) {
                         throw EurekaRegistrations.notRegistered(id);
                     }
+                    reconnects.redirectHeartbeat();
                     // Spring's client takes any body for a failure.
                     exchange.empty(200);
                 });

@@ -136,7 +136,7 @@ public final class NativeServices implements Protocol {
 
     /** Repeated while the quorum is missing, for the clients that have connected meanwhile. */
     private void announceQuorum() {
-        boolean hasQuorum = members.readIndex().staleMs() < LOST_QUORUM_MS;
+        boolean hasQuorum = members.readIndex().staleMs() < LOST_QUORUM_MS && !members.isIsolated();
         if (!hasQuorum || !hadQuorum) {
             streams.onQuorum(hasQuorum);
         }
@@ -171,7 +171,7 @@ public final class NativeServices implements Protocol {
     public void dismiss() {
         GoAway reason = GoAway.newBuilder()
                 .setReason(GoAway.Reason.REASON_SHUTDOWN)
-                .setMessage("the server was removed from its cluster")
+                .setMessage("the server was removed from its cluster, or lacks its data")
                 .build();
         streams.dismiss(reason, DISMISSED_AT_ONCE);
     }

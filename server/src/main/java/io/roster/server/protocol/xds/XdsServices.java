@@ -69,7 +69,7 @@ public final class XdsServices implements Protocol {
 
     @Override
     public void dismiss() {
-        parts.streams().forEach(stream -> stream.end("the server was removed from its cluster"));
+        parts.streams().forEach(stream -> stream.end("the server was removed from its cluster, or lacks its data"));
     }
 
     /** Ends all streams: the clients connect to another server. */

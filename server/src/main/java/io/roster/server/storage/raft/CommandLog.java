@@ -18,6 +18,15 @@ public interface CommandLog extends AutoCloseable {
     /** The name of a file that the directory of a log contains as soon as there is a log. */
     String ROLE_FILE = "role";
 
+    /** What that file says on the server that has created the log. */
+    String FOUNDER = "founder";
+
+    /** The file with the id of the log, which all its copies have. */
+    String ID_FILE = "log";
+
+    /** The name of a file that marks a log that recover or restore has created. */
+    String REBUILT_FILE = "rebuilt";
+
     /** The longest command: a configuration of 10 MiB with its attributes. */
     int MAX_COMMAND_BYTES = 11 << 20;
 
@@ -71,6 +80,11 @@ public interface CommandLog extends AutoCloseable {
     /** Whether the log can still be written. If not, it must be closed and opened again. */
     boolean isUsable();
 
+    /** Whether opening it again would only fail again, as on a full disk. */
+    default boolean awaitsRepair() {
+        return false;
+    }
+
     @Override
     void close() throws IOException;
 
@@ -116,6 +130,11 @@ public interface CommandLog extends AutoCloseable {
         /** The lowest version of servers that can apply a command. */
         default int version(byte[] command) {
             return CommandBytes.version(command);
+        }
+
+        /** Whether none of the commands until now has users' data; see {@link UnusedLog}. Any thread. */
+        default boolean isUnused() {
+            return false;
         }
 
         /** A digest of the effect of all commands until now. Called between two commands. */

@@ -113,7 +113,7 @@ public final class DurableFiles {
      */
     public String restore(Path file, Path data) throws IOException {
         Path directory = DurableStore.directoryIn(data);
-        if (Files.exists(directory)) {
+        if (Files.exists(directory) && !UnusedLog.isIn(directory, reader)) {
             throw new IOException(directory + " already exists, so nothing was restored. Stop the server, move"
                     + " that directory aside and try again");
         }
@@ -126,7 +126,14 @@ public final class DurableFiles {
             state.load(file);
             write(state, contents, next);
             UpgradeBackup.onRestored(next);
+            if (Files.exists(directory)) {
+                Closeable use = lock.take(directory);
+                try (use) {
+                    UnusedLog.discard(directory, reader);
+                }
+            }
             Files.move(next, directory);
+            EarlierData.onRestored(data);
         } catch (UncheckedIOException failure) {
             throw checked(failure);
         } finally {
@@ -205,6 +212,7 @@ public final class DurableFiles {
         } catch (IOException failure) {
             throw new IOException(next + " cannot be written: " + failure.getMessage(), failure);
         }
+        PrivateFiles.write(next.resolve(CommandLog.REBUILT_FILE), new byte[0]);
         contents.close();
     }
 

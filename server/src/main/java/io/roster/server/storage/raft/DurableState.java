@@ -61,6 +61,7 @@ final class DurableState implements DurableData {
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
     private final AppliedRequests requests = new AppliedRequests();
+    private volatile boolean isUnused = true;
     private volatile StoredMembers members = StoredMembers.getDefaultInstance();
 
     /** The digest of the rest without configurations; null after a change. */
@@ -125,6 +126,9 @@ final class DurableState implements DurableData {
                     : Effect.at(earlier);
         }
         StateChange change = CommandMapper.change(stored);
+        if (isUnused && UnusedLog.isOfUsers(stored)) {
+            isUnused = false;
+        }
         services.beforeCommand(stored.getAtMs());
         try {
             Effect effect = change.applyTo(this, index);
@@ -154,6 +158,11 @@ final class DurableState implements DurableData {
         }
         members = next;
         return Effect.at(next.getRevision());
+    }
+
+    /** See {@link UnusedLog}. */
+    boolean isUnused() {
+        return isUnused;
     }
 
     StoredMembers members() {
@@ -280,6 +289,9 @@ final class DurableState implements DurableData {
 
     /** Replaces a namespace or an account, or adds to a service what a record has of it. */
     synchronized void restore(Record record) {
+        if (UnusedLog.isOfUsers(record)) {
+            isUnused = false;
+        }
         othersDigest = null;
         switch (record.getKindCase()) {
             case CLIENT -> throw new IllegalArgumentException("it is a server's registry snapshot, not a backup");

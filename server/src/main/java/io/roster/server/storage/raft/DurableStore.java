@@ -3,6 +3,7 @@
 package io.roster.server.storage.raft;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.client.ClientManager;
@@ -28,23 +29,24 @@ import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.Accounts;
 import io.roster.server.text.Loggers;
+import io.roster.server.worker.Lane;
+import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made visible
- * in the registry, and only then acknowledged. The log is opened when it exists at the start, or at the first command; until
- * then, this class uses neither threads nor files.
+ * in the registry, and only then acknowledged. The log is opened when it exists at the start, when the members first meet, or at the first command.
  *
  * <pre>
  *   submit -> bytes -> CommandLog (disk) -> decode -> DurableState -> Registry -> the future of submit
@@ -58,6 +60,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private static final String DIRECTORY = "durable";
     private static final String CONTENTS = "configs";
+    private static final long REOPEN_MS = 5_000;
+
+    /** Two threads, because one task waits for the disk. */
+    private static final Purpose UPKEEP = new Purpose("durable-upkeep", "checks of the Raft log", 2, 10);
 
     private final Path directory;
     private final CommandLog.Opener opener;
@@ -75,20 +81,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private volatile boolean isShared;
     private volatile boolean hasStartedEmpty = true;
 
-    private final AtomicReference<Missing> missing = new AtomicReference<>(Missing.NOTHING);
+    private final MissingData missing = new MissingData();
+    private final EarlierData earlier;
 
-    /** Why this server may lack durable data that others have. {@link #NOTHING} is final once the server has started. */
-    private enum Missing {
-        MAJORITY("waiting for a quorum, because the other members may have durable data that this server lacks"),
-        COPY("waiting to replicate the durable data, which needs a quorum of the members that have it"),
-        NOTHING("");
-
-        private final String text;
-
-        Missing(String text) {
-            this.text = text;
-        }
-    }
+    /** Why the cluster takes no write through this member, or empty. */
+    private volatile Supplier<String> clusterProblem = () -> "";
 
     /**
      * @param data the data directory of the server
@@ -145,6 +142,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.clock = registry.registry().clock();
 
         this.directory = data.resolve(DIRECTORY);
+        this.earlier = new EarlierData(data);
 
         this.opener = opener;
         this.contents = contents;
@@ -186,27 +184,47 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     /** This server belongs to a cluster. Without a log of its own it knows nothing until {@link #onOthers} is called. */
     public void share() {
         isShared = true;
-        missing.set(hasLog() ? Missing.NOTHING : Missing.MAJORITY);
+        missing.hasCopy(hasLog());
     }
 
-    /** Another server has a log, or a majority has none. */
-    public void onOthers(boolean haveLog) {
-        missing.compareAndSet(Missing.MAJORITY, haveLog ? Missing.COPY : Missing.NOTHING);
-        if (haveLog) {
+    /** Other members have said what they have. */
+    public void onOthers(Map<String, LogStatus> answers, boolean areQuorum) {
+        missing.onOthers(answers, areQuorum);
+        if (answers.values().stream().anyMatch(LogStatus::getHasLog) && !hasFailed()) {
             openForOthers();
         }
     }
 
+    /** Whether the log has a problem of its own. It then reopens by itself, with pauses. */
+    public boolean hasFailed() {
+        return !commands.view().problem().isEmpty();
+    }
+
+    /** Sets what tells why the cluster takes no write through this member. */
+    public void explainWith(Supplier<String> problem) {
+        clusterProblem = problem;
+    }
+
+    /** Whether this server has lost the durable data of an earlier run. */
+    public boolean hasLostData() {
+        return earlier.isLost();
+    }
+
+    /** See {@link UnusedLog}. */
+    public boolean isUnused() {
+        return applier.isUnused();
+    }
+
     /** Whether others have durable data, and this server has no copy yet. */
     public boolean isCopying() {
-        return missing.get() == Missing.COPY;
+        return missing.isCopying();
     }
 
     @Override
     public void checkPresent() {
-        Missing reason = Objects.requireNonNull(missing.get());
-        if (reason != Missing.NOTHING) {
-            throw RegistryException.unavailable(reason.text).retryAfter(WaitingCommands.RETRY_MS);
+        String reason = missing.reason();
+        if (!reason.isEmpty()) {
+            throw RegistryException.unavailable(reason).retryAfter(WaitingCommands.RETRY_MS);
         }
     }
 
@@ -222,16 +240,30 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     /** Begins to restore the data of an earlier run, if there is any. Returns at once. */
     public void startRestoring() {
+        earlier.check(Files.isDirectory(directory.resolveSibling(CONTENTS)));
+        if (!isShared) {
+            earlier.problems()
+                    .forEach(loss -> log.error(
+                            "the durable data of earlier runs is gone: {}; {}", loss.reason(), loss.remedy()));
+        }
         if (Files.isDirectory(directory)) {
             var unused = commands.open();
-        } else if (!isShared && Files.isDirectory(directory.resolveSibling(CONTENTS))) {
-            // The server starts all the same: removing the directory is also the way to begin again.
-            log.error(
-                    "{} is missing, so the durable data of earlier runs is gone. Stop the server, and put the directory"
-                            + " back or run roster restore. If this is intended, delete {}",
-                    directory,
-                    directory.resolveSibling(CONTENTS));
         }
+    }
+
+    /** Ends late commands, reopens a log that has failed, and notes that there is data, until the workers close. */
+    public void maintain(Workers workers) {
+        Lane lane = workers.open(UPKEEP);
+        lane.every(1_000, waiting::onSecond);
+        lane.every(REOPEN_MS, commands::reopenIfFailed);
+        lane.every(1_000, this::noteData);
+    }
+
+    private void noteData() {
+        if (isOnDisk && isOpen() && !isUnused()) {
+            earlier.onData();
+        }
+        earlier.refresh();
     }
 
     /**
@@ -250,7 +282,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             } catch (CommandLog.UnreachableException later) {
                 log.warn(
                         "{}: {}",
-                        isCopying() ? Missing.COPY.text : "starting without durable data",
+                        isCopying() ? MissingData.COPYING : "starting without durable data",
                         later.getMessage());
             }
         } while (isCopying());
@@ -275,14 +307,17 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public DurableLogView view() {
         DurableLogView view = commands.view();
         if (isCopying()) {
-            return view.with(Missing.COPY.text, 0);
+            return view.with(MissingData.COPYING, 0);
         }
-        return view.with(view.problem().isEmpty() ? waiting.problem() : view.problem(), waiting.failed());
+        return view.with(view.problem().isEmpty() ? clusterProblem.get() : view.problem(), waiting.failed());
     }
 
     /** What fails in the background. */
     public Stream<Problem> problems() {
-        return commands.problems();
+        // While others may have the data, its loss here needs no restore.
+        return Stream.concat(
+                commands.problems(),
+                missing.reason().isEmpty() ? earlier.problems() : Problem.Kind.REPLICA.because(missing.reason()));
     }
 
     /** See {@link CommandLog#confirmCurrent}. */
@@ -303,7 +338,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      */
     public LiveBackup backUp(boolean isStale) {
         checkPresent();
-        return applier.backUp(isStale);
+        return applier.backUp(isStale, isShared);
     }
 
     /** The members of the cluster, as far as this server has applied the log. */
@@ -454,15 +489,31 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     private CommandLog openLog() throws IOException {
-        CommandLog opened = applier.open(opener, directory);
-        missing.set(Missing.NOTHING);
-        return opened;
+        noteIfDiscarded();
+        try {
+            CommandLog opened = applier.open(opener, directory);
+            if (isOnDisk && !isUnused()) {
+                earlier.onData();
+                earlier.refresh();
+            }
+            missing.hasCopy(true);
+            return opened;
+        } finally {
+            noteIfDiscarded();
+        }
+    }
+
+    private void noteIfDiscarded() {
+        if (isShared && !hasLog()) {
+            missing.hasCopy(false);
+        }
     }
 
     /** Closes the log. Commands that still wait are refused. */
     @Override
     public void close() throws IOException {
         try {
+            noteData();
             commands.close();
         } finally {
             waiting.refuseAll("the server is stopping");

@@ -93,6 +93,12 @@ final class LogApplier implements CommandLog.Applier {
         return (opening == null ? state : opening).members();
     }
 
+    @Override
+    public boolean isUnused() {
+        DurableState opening = restored;
+        return (opening == null ? state : opening).isUnused();
+    }
+
     CompletableFuture<Long> drainRevision() {
         return drainRevision;
     }
@@ -202,8 +208,8 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     /** See {@link DurableStore#backUp}. */
-    LiveBackup backUp(boolean isStale) {
-        if (!isLoaded) {
+    LiveBackup backUp(boolean isStale, boolean isShared) {
+        if (!isLoaded || (isShared && state.isUnused() && state.members().getRevision() == 0)) {
             // An empty backup could replace a good one.
             throw RegistryException.precondition("there is nothing to back up: this server has no durable data yet");
         }

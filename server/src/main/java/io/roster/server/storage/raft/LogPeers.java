@@ -76,6 +76,16 @@ public interface LogPeers {
     /** This server's log has this id from now on; empty if it has none yet. */
     default void onLogId(String id) {}
 
+    /** Whether most members have not been able to connect to this server for some seconds. */
+    default boolean isUnreachable() {
+        return false;
+    }
+
+    /** Whether this server is stopping, so that it should not wait for the others. */
+    default boolean isStopping() {
+        return false;
+    }
+
     /** Whether other servers can join, now or later. */
     default boolean canGrow() {
         return true;

@@ -70,12 +70,26 @@ final class ReopeningLog implements AutoCloseable {
         if (isClosed) {
             return CompletableFuture.failedFuture(new IOException("the server is stopping"));
         }
-        if (present != null && !(present.isDone() && !isUsable(present) && !isNewer(present))) {
+        if (present != null && !mayReopen(present)) {
             return present;
         }
         CompletableFuture<CommandLog> next = CompletableFuture.supplyAsync(() -> openAfter(present), opening);
         opened = next;
         return next;
+    }
+
+    /** Opens the log again if it has failed. An attempt that found too few members is left to the cluster. */
+    synchronized void reopenIfFailed() {
+        if (opened != null && (!opened.isCompletedExceptionally() || !problem.isEmpty())) {
+            var unused = open();
+        }
+    }
+
+    private static boolean mayReopen(CompletableFuture<CommandLog> log) {
+        return log.isDone()
+                && (log.isCompletedExceptionally()
+                        ? !isNewer(log)
+                        : !log.join().isUsable() && !log.join().awaitsRepair());
     }
 
     private static boolean isUsable(CompletableFuture<CommandLog> log) {

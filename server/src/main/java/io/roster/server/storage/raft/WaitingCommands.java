@@ -13,6 +13,8 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.SentenceException;
 import io.roster.server.text.Template;
 import java.nio.file.FileSystemException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,9 @@ final class WaitingCommands {
     /** How long a change that was written may take to become visible on this server. */
     private static final long VISIBLE_TIMEOUT_MS = 5_000;
 
+    /** An open log has shorter timeouts. This one also covers the wait for a log that is being opened. */
+    private static final int DEADLINE_SECONDS = 40;
+
     private final long origin = ThreadLocalRandom.current().nextLong();
     private final ReopeningLog commands;
     private final ConcurrentMap<Long, CompletableFuture<Outcome<@Nullable Object>>> all = new ConcurrentHashMap<>();
@@ -54,7 +59,12 @@ final class WaitingCommands {
 
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
-    private volatile String problem = "";
+
+    /** Whether the last command has failed. It only keeps the server's log short. */
+    private volatile boolean isFailing;
+
+    /** The highest number of a waiting command at each of the last calls of {@link #onSecond}, which owns it. */
+    private final Queue<Long> newestBySecond = new ArrayDeque<>();
 
     WaitingCommands(ReopeningLog commands) {
         this.commands = commands;
@@ -65,9 +75,16 @@ final class WaitingCommands {
         return origin;
     }
 
-    /** Why commands cannot be written; empty if they can. */
-    String problem() {
-        return problem;
+    /** Ends the commands that are past their deadline. Called once a second, by one thread. */
+    void onSecond() {
+        newestBySecond.add(all.keySet().stream().max(Long::compare).orElse(0L));
+        if (newestBySecond.size() > DEADLINE_SECONDS) {
+            long newestLate = newestBySecond.remove();
+            all.keySet().stream()
+                    .filter(number -> number <= newestLate)
+                    .forEach(number -> onFailure(
+                            number, new CommandLog.UnknownOutcomeException("the Raft log did not respond in time")));
+        }
     }
 
     /** How many commands could not be written. */
@@ -98,9 +115,9 @@ final class WaitingCommands {
                 onFailure(number, Futures.cause(failure));
                 return;
             }
-            if (!problem.isEmpty()) {
+            if (isFailing) {
                 log.info("durable data can be written again");
-                problem = "";
+                isFailing = false;
             }
             if (all.containsKey(number)) {
                 // Another server has written it. This one receives it soon, unless the connection breaks.
@@ -120,10 +137,10 @@ final class WaitingCommands {
         Sentence reason = failure instanceof FileSystemException file
                 ? Sentence.of(PrivateFiles.problem(file))
                 : SentenceException.messageOf(failure);
-        if (problem.isEmpty()) {
+        if (!isFailing) {
             log.error("durable data cannot be written: {}", reason);
         }
-        problem = reason.text();
+        isFailing = true;
         failures.incrementAndGet();
         Template message = failure instanceof CommandLog.UnknownOutcomeException
                 ? ErrorText.WRITE_UNCERTAIN

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,14 +31,17 @@ final class KnownRegistrations {
     /** The registrations that were not found in the file yet. */
     private final Map<ServiceName, Map<Key, Known>> missing = new LinkedHashMap<>();
 
-    private final List<LeftOut> leftOut = new ArrayList<>();
-
-    /** An instance of the file that was not restored. */
-    record LeftOut(ServiceName service, StoredKey instance) {}
-
     private record Key(String clientId, StoredKey instance) {}
 
-    private record Known(StoredClient client, StoredClaim claim) {}
+    private record Known(StoredClient client, StoredClaim claim, boolean isFailing) {
+
+        void addTo(StoredService.Builder service, int clientIndex) {
+            service.addClaims(claim.toBuilder().setClient(clientIndex));
+            if (isFailing) {
+                service.addFailing(claim.getKey());
+            }
+        }
+    }
 
     /**
      * @param known clients and services, in the format of the file
@@ -51,12 +55,15 @@ final class KnownRegistrations {
                 clients.put(record.getClient().getIndex(), record.getClient());
             } else {
                 StoredService service = record.getService();
+                Set<StoredKey> failing = Set.copyOf(service.getFailingList());
                 Map<Key, Known> claims =
                         missing.computeIfAbsent(StoredMapper.name(service), unused -> new LinkedHashMap<>());
                 for (StoredClaim claim : service.getClaimsList()) {
                     StoredClient client = clients.get(claim.getClient());
                     if (client != null) {
-                        claims.put(new Key(client.getClientId(), claim.getKey()), new Known(client, claim));
+                        claims.put(
+                                new Key(client.getClientId(), claim.getKey()),
+                                new Known(client, claim, failing.contains(claim.getKey())));
                     }
                 }
             }
@@ -69,7 +76,7 @@ final class KnownRegistrations {
             idsInFile.put(stored.getClient().getIndex(), stored.getClient().getClientId());
         }
         target.accept(
-                stored.hasService()
+                stored.getService().getClaimsCount() > 0
                         ? Record.newBuilder()
                                 .setService(corrected(stored.getService()))
                                 .build()
@@ -78,21 +85,14 @@ final class KnownRegistrations {
 
     private StoredService corrected(StoredService service) {
         Map<Key, Known> known = missing.getOrDefault(StoredMapper.name(service), new HashMap<>());
-        StoredService.Builder corrected = service.toBuilder().clearClaims();
+        StoredService.Builder corrected = service.toBuilder().clearClaims().clearFailing();
         for (StoredClaim claim : service.getClaimsList()) {
             Known present = known.remove(new Key(idsInFile.getOrDefault(claim.getClient(), ""), claim.getKey()));
-            if (present == null) {
-                leftOut.add(new LeftOut(StoredMapper.name(service), claim.getKey()));
-            } else {
-                corrected.addClaims(present.claim().toBuilder().setClient(claim.getClient()));
+            if (present != null) {
+                present.addTo(corrected, claim.getClient());
             }
         }
         return corrected.build();
-    }
-
-    /** The instances of the file that were left out because their clients have ended or moved. */
-    List<LeftOut> leftOut() {
-        return leftOut;
     }
 
     /** The file was read: passes on the registrations that it lacks. */
@@ -113,7 +113,7 @@ final class KnownRegistrations {
                             .setClient(client.toBuilder().setIndex(index))
                             .build());
                 }
-                added.addClaims(known.claim().toBuilder().setClient(index));
+                known.addTo(added, index);
             }
             if (added.getClaimsCount() > 0) {
                 services.add(Record.newBuilder().setService(added).build());

@@ -3,6 +3,7 @@
 package io.roster.server.storage.warmstart;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredService;
@@ -46,7 +47,9 @@ final class RecordWriter {
         RecordWriter writer = new RecordWriter(services);
         return Stream.concat(
                         IntStream.range(0, writer.clients.size()).mapToObj(writer::client),
-                        services.stream().flatMap(service -> Stream.concat(writer.parts(service), traffic(service))))
+                        services.stream()
+                                .flatMap(service -> Streams.concat(
+                                        writer.parts(service), traffic(service), failingPersistent(service))))
                 .iterator();
     }
 
@@ -78,6 +81,9 @@ final class RecordWriter {
             for (Registration claim : claims) {
                 stored.addClaims(
                         StoredMapper.claim(claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
+                if (service.failing().contains(claim)) {
+                    stored.addFailing(StoredMapper.key(claim.instance().key()));
+                }
             }
             return Record.newBuilder().setService(stored).build();
         });
@@ -93,5 +99,14 @@ final class RecordWriter {
                             .addAllFormerIps(each.getValue().formerIps()));
                     return Record.newBuilder().setService(stored).build();
                 });
+    }
+
+    private static Stream<Record> failingPersistent(ServiceRecord service) {
+        return service.failing().stream()
+                .filter(claim -> !claim.isOwn())
+                .map(claim -> Record.newBuilder()
+                        .setService(StoredMapper.service(service.name())
+                                .addFailing(StoredMapper.key(claim.instance().key())))
+                        .build());
     }
 }

@@ -12,18 +12,19 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The file {@code registry.removed}: the registrations of the saved state that were removed or replaced since. It is mapped into
- * memory, so a loop adds to it without a system call, and it survives the end of the process, though not that of the machine. It is a ring
+ * The file {@code registry.removed}: the registrations of the saved state that were removed or replaced since. A loop adds to
+ * a copy in memory. After a {@link #flush}, an entry survives the end of the process, though not that of the machine. It is a ring
  * of entries of 16 bytes: a hash of service, instance and client, and the stamp. Thread: any.
  */
 final class RemovalFile {
@@ -34,38 +35,61 @@ final class RemovalFile {
     private static final int BYTES = ENTRIES * 2 * Long.BYTES;
 
     private final Path path;
+    private final byte[] bytes;
     private final LongBuffer ring;
+
+    /** Orders the writes. It is taken before this object's monitor, which is never held during one. */
+    private final Object writing = new Object();
 
     /** The entries from the first of these numbers until the second are in use. Guarded by this. */
     private long cleared;
 
     private long added;
 
+    /** The places that differ from the file. */
+    private int dirtyFrom = 2 * ENTRIES;
+
+    private int dirtyUntil;
+
     RemovalFile(Path directory) throws IOException {
         path = directory.resolve("registry.removed");
         if (!Files.exists(path) || Files.size(path) != BYTES) {
-            // Written, not only made long: a full disk must fail here, and not later on a loop.
+            // Written, not only made long: a full disk must fail here, and not later.
             PrivateFiles.write(path, new byte[BYTES]);
         }
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ring = channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES).asLongBuffer();
-        }
+        bytes = Files.readAllBytes(path);
+        ring = ByteBuffer.wrap(bytes).asLongBuffer();
         // The entries of the earlier run move to the front. They count until the state is saved again.
         for (int entry = 0; entry < ENTRIES; entry++) {
             if (ring.get(2 * entry) != 0) {
                 add(ring.get(2 * entry), ring.get(2 * entry + 1));
                 if (added <= entry) {
-                    ring.put(2 * entry, 0);
+                    put(2 * entry, 0, 0);
                 }
             }
         }
     }
 
-    /** Fills up the file if it was truncated: mapped memory beyond its end cannot be used. Waits for the disk. */
-    void restoreLength() throws IOException {
-        long length = path.toFile().length();
-        if (length < BYTES && Files.exists(path)) {
-            Files.write(path, new byte[(int) (BYTES - length)], StandardOpenOption.APPEND);
+    /** Writes the changes to the file, without a sync. Waits for the disk. */
+    void flush() throws IOException {
+        synchronized (writing) {
+            int from;
+            byte[] changed;
+            synchronized (this) {
+                if (dirtyUntil == 0) {
+                    return;
+                }
+                from = dirtyFrom * Long.BYTES;
+                changed = Arrays.copyOfRange(bytes, from, dirtyUntil * Long.BYTES);
+                dirtyFrom = 2 * ENTRIES;
+                dirtyUntil = 0;
+            }
+            try (FileChannel file = PrivateFiles.open(path)) {
+                if (file.size() < BYTES) {
+                    file.write(ByteBuffer.allocate(1), BYTES - 1);
+                }
+                file.write(ByteBuffer.wrap(changed), from);
+            }
         }
     }
 
@@ -85,8 +109,13 @@ final class RemovalFile {
     }
 
     private synchronized void add(long hash, long stamp) {
-        int at = place(added++);
-        ring.put(at + 1, stamp).put(at, hash);
+        put(place(added++), hash, stamp);
+    }
+
+    private synchronized void put(int at, long hash, long stamp) {
+        ring.put(at, hash).put(at + 1, stamp);
+        dirtyFrom = Math.min(dirtyFrom, at);
+        dirtyUntil = Math.max(dirtyUntil, at + 2);
     }
 
     /** The number of entries until now. */
@@ -97,7 +126,7 @@ final class RemovalFile {
     /** A state was saved that was collected after so many entries: they are not needed any more. */
     synchronized void clear(long count) {
         for (cleared = Math.max(cleared, added - ENTRIES); cleared < count; cleared++) {
-            ring.put(place(cleared), 0);
+            put(place(cleared), 0, 0);
         }
     }
 

@@ -11,7 +11,6 @@ import io.roster.server.core.state.ServiceRecord;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
-import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
@@ -67,6 +66,7 @@ public final class SnapshotStore implements AutoCloseable {
     /** Null if it cannot be written. */
     private final @Nullable RemovalFile removals;
 
+    private final @Nullable RemovalWriter removalWriter;
     private final HistoryFile history;
     private final Registry registry;
     private final BooleanSupplier mayMissInstances;
@@ -80,9 +80,6 @@ public final class SnapshotStore implements AutoCloseable {
     private boolean isOutdated;
 
     private final WriteFailureLog failures;
-
-    /** Used by the thread that starts the server. */
-    private List<KnownRegistrations.LeftOut> leftOut = List.of();
 
     /**
      * @param directory the directory of the file; created if it does not exist
@@ -100,6 +97,7 @@ public final class SnapshotStore implements AutoCloseable {
         PrivateFiles.createDirectories(directory);
         this.file = new SnapshotFile(directory);
         this.removals = openRemovals(directory);
+        this.removalWriter = removals == null ? null : new RemovalWriter(removals, workers);
         this.history = new HistoryFile(directory, registry);
         this.registry = registry;
         this.mayMissInstances = mayMissInstances;
@@ -135,22 +133,19 @@ public final class SnapshotStore implements AutoCloseable {
             KnownRegistrations registrations = new KnownRegistrations(known.get(), start::restore);
             read(registrations::accept);
             registrations.finish();
-            leftOut = registrations.leftOut();
+
             return start.finish() ? EarlierState.RESTORED : EarlierState.OUTDATED;
         }
         EarlierState read = read(start::restore);
         return !start.finish() && read == EarlierState.RESTORED ? EarlierState.OUTDATED : read;
     }
 
-    /**
-     * Whether a server of the cluster lists all instances that were not restored. If not, their clients may still return.
-     * Called once, when the instances of the other servers are known.
-     */
-    public boolean areOthersListed() {
-        List<KnownRegistrations.LeftOut> instances = leftOut;
-        leftOut = List.of();
-        return instances.stream()
-                .allMatch(each -> registry.snapshot(each.service()).find(StoredMapper.key(each.instance())) != null);
+    /** Restores the registry of a server that saves nothing from what the other members have of its earlier run. */
+    public static EarlierState restoreWithoutFile(
+            Registry registry, DurableCommands durable, ClientManager clients, EventLoop loop, List<Record> known) {
+        WarmStart start = new WarmStart(registry, durable, clients, loop);
+        known.forEach(start::restore);
+        return start.finish() ? EarlierState.RESTORED : EarlierState.OUTDATED;
     }
 
     /** Passes on the records of the file; returns whether instances can be missing in it. */
@@ -203,7 +198,7 @@ public final class SnapshotStore implements AutoCloseable {
 
     /** Starts to save the state after each change. */
     public void start() {
-        RemovalFile removed = removals;
+        RemovalWriter removed = removalWriter;
         if (removed != null) {
             registry.shards().forEach(shard -> shard.loop().run(() -> shard.onSavedClaimEnded(removed::add)));
         }
@@ -256,9 +251,7 @@ public final class SnapshotStore implements AutoCloseable {
     private boolean saveIfChanged() {
         long changes = registry.changes();
         try {
-            if (removals != null) {
-                removals.restoreLength();
-            }
+
             if (changes != writtenChanges) {
                 // Writing may take long; the lane could not note a change meanwhile.
                 noteChange();
@@ -267,6 +260,7 @@ public final class SnapshotStore implements AutoCloseable {
                 file.write(Iterators.concat(RecordWriter.records(records), durable.unsaved()));
                 if (removals != null) {
                     removals.clear(removed);
+                    removals.flush();
                 }
                 writtenChanges = changes;
                 failures.succeeded();

@@ -35,6 +35,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.CheckFailures;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.loop.EventLoop;
@@ -46,6 +47,7 @@ import io.roster.server.storage.format.TrafficMapper;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.text.Loggers;
 import io.roster.server.text.Quantity;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,6 +82,7 @@ final class WarmStart {
     private final Semaphore running = new Semaphore(RUNNING);
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger beyondLimits = new AtomicInteger();
+    private final List<CheckFailures.Failure> failures = new ArrayList<>();
     private int services;
     private int claims;
 
@@ -117,6 +120,10 @@ final class WarmStart {
      */
     boolean finish() {
         running.acquireUninterruptibly(RUNNING);
+        for (CheckFailures.Failure failure : failures) {
+            RegistryShard shard = registry.shardOf(failure.service());
+            shard.loop().execute(() -> shard.failures().addEphemeral(failure));
+        }
         for (Client client : clientsByIndex.values()) {
             if (client instanceof ConnectionBasedClient stream) {
                 restored.awaitReturn(stream, loop.nowMs());
@@ -187,7 +194,15 @@ final class WarmStart {
             TrafficRecord traffic = new TrafficRecord(saved.getInTrafficSinceMs(), saved.getFormerIpsList());
             shard.loop().execute(() -> shard.restore(name, key, traffic));
         });
-        services += stored.getTrafficCount() == 0 ? 1 : 0;
+        for (StoredKey failing : stored.getFailingList()) {
+            var failure = new CheckFailures.Failure(name, key(failing));
+            if (requests.isEmpty()) {
+                shard.loop().execute(() -> shard.failures().addPersistent(failure));
+            } else {
+                failures.add(failure);
+            }
+        }
+        services += stored.getTrafficCount() == 0 && (stored.getFailingCount() == 0 || !requests.isEmpty()) ? 1 : 0;
         claims += requests.size();
         if (!requests.isEmpty()) {
             register(name, List.copyOf(requests.values()));

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
+import io.roster.server.outcome.Ack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -199,5 +201,46 @@ class DeregistrationTest {
         cluster.cut(0, 2, false);
         cluster.pass(30_000);
         assertEmpty("30 s after the end of the program");
+    }
+
+    /** Its earlier connection was to the same member, to one that still runs, or to one that has crashed. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "1, true"})
+    void aNacosClientDeregistersWhatItsEarlierConnectionHasRegistered(int next, boolean isKilled) {
+        TestCluster members = new TestCluster(3, new Random(1));
+        StreamClient earlier = members.node(0).providerWithoutSession("earlier");
+        earlier.registers("s", "127.0.0.1:80");
+        members.node(2).providerWithoutSession("connected").registers("s", "127.0.0.1:81");
+        members.pass(2_000);
+        members.node(0)
+                .clients()
+                .gracePeriods()
+                .onStreamReplaced(
+                        earlier.client(),
+                        members.node(0).registry().shards().get(0).loop(),
+                        60_000,
+                        "it moves");
+        if (isKilled) {
+            members.kill(0);
+        }
+        members.pass(1_000);
+
+        StreamClient later = members.node(next).providerWithoutSession("later");
+        for (String address : List.of("127.0.0.1:80", "127.0.0.1:81")) {
+            members.node(next)
+                    .registry()
+                    .apply(
+                            new ReplaceInstances(
+                                    InstanceText.service("s"),
+                                    later.client(),
+                                    List.of(),
+                                    null,
+                                    InstanceText.key(address)),
+                            Ack.ignored());
+        }
+        members.pass(1_000);
+
+        assertThat(List.of(members.node(1).list("s"), members.node(2).list("s")))
+                .containsOnly(List.of("127.0.0.1:81"));
     }
 }

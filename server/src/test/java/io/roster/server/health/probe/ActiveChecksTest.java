@@ -286,29 +286,33 @@ class ActiveChecksTest {
     }
 
     @Test
-    void aFailureThatAnotherServerHasFoundLastsWhileItIsRepeated() {
+    void aFailureThatAnotherServerHasFoundLastsUntilACheckPasses() {
         OtherServer other = new OtherServer();
         other.responsible.put("db", "10.0.0.9:7848");
         prober.start(persistent, other);
         persistent.register("db", A);
         for (int i = 0; i < 3; i++) {
             node.node().activeChecks().onShared(service("db"), key(A), true);
-            node.advance(25_000);
+            node.advance(12_000);
             assertThat(node.list("db")).containsExactly(A + " unhealthy");
         }
-        node.advance(15_000);
+        prober.answers(A, Outcome.REFUSED);
+        node.advance(120_000);
+        assertThat(node.list("db")).as("no longer repeated").containsExactly(A + " unhealthy");
+        prober.answers(A, Outcome.PASSED);
+        node.advance(20_000);
         assertThat(node.list("db")).containsExactly(A);
     }
 
     @Test
-    void aNewRegistrationEndsAFailure() {
+    void aRepeatedRegistrationEndsNoFailure() {
         prober.start(persistent, CheckPeers.NONE);
         persistent.register("db", A);
         prober.answers(A, Outcome.REFUSED);
         node.advance(5_500);
         assertThat(node.list("db")).containsExactly(A + " unhealthy");
         persistent.register("db", A);
-        assertThat(node.list("db")).containsExactly(A);
+        assertThat(node.list("db")).containsExactly(A + " unhealthy");
     }
 
     @Test

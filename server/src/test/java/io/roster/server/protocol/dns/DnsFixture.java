@@ -59,7 +59,8 @@ final class DnsFixture {
                         maxUdpBytes),
                 address("10.9.9.9"),
                 new LongAdder(),
-                () -> mayMissInstances);
+                () -> mayMissInstances,
+                () -> false);
     }
 
     static InetAddress address(String text) {

@@ -56,6 +56,7 @@ class DnsFuzzTest {
                     1_232),
             CLIENT,
             new LongAdder(),
+            () -> false,
             () -> false);
 
     private static byte[] query(String name, int type) {

@@ -7,61 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Streams;
-import io.roster.proto.v1.AddMemberRequest;
-import io.roster.proto.v1.AddMemberResponse;
-import io.roster.proto.v1.ListMembersRequest;
-import io.roster.proto.v1.ListMembersResponse;
-import io.roster.proto.v1.Member;
-import io.roster.proto.v1.RemoveMemberRequest;
-import io.roster.proto.v1.RemoveMemberResponse;
 import io.roster.proto.v1.ServerMessage;
-import io.roster.proto.v1.TransferLeaderRequest;
 import io.roster.proto.v1.WatchRequest;
-import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.server.Site;
-import io.roster.server.loop.Threads;
-import io.roster.server.settings.Setting;
-import io.roster.server.storage.raft.DurableFiles;
-import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Rcode;
 
-/** Changes of the members by calls and lists. Each letter is a server, in the order of their addresses. */
+/** Changes of the members by calls and lists. */
 @Tag("cluster")
 @Timeout(300)
-class MemberChangesTest {
-
-    @TempDir
-    private Path folder;
-
-    private final List<String> names =
-            Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(5).sorted().toList();
-
-    private final Map<Character, Site> running = new ConcurrentHashMap<>();
-    private boolean hasFiles = true;
-    private boolean isDurable = true;
-
-    @AfterEach
-    void stopAll() {
-        running.values().forEach(Site::close);
-    }
+class MemberChangesTest extends LetteredServers {
 
     @Test
     void aRemovalThatWouldCostTheQuorumIsRejected() throws IOException {
@@ -157,6 +118,8 @@ class MemberChangesTest {
         eventually(() -> assertThat(readiness('C')).isEqualTo(503));
         awaitMembers("AB", "AB");
         site('A').publish("a", "without it");
+        assertThat(resolve('C', "db")).isEqualTo(Rcode.SERVFAIL);
+        assertThatThrownBy(() -> site('C').list("db")).hasMessageStartingWith("UNAVAILABLE");
 
         assertThat(site('B').roster("members", "add", name('C'))).contains("Added " + name('C'));
 
@@ -200,7 +163,7 @@ class MemberChangesTest {
         awaitMembers("ACD", "ACD");
 
         stop("ACD");
-        new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock).recover(data('A'));
+        files().recover(data('A'));
         start("AE", "AE");
         awaitMembers("AE", "AE");
         site('E').awaitContent("a", "first");
@@ -219,122 +182,5 @@ class MemberChangesTest {
         eventually(() -> assertThat(readiness('C')).isEqualTo(503));
         site('B').awaitMembers(2);
         assertThat(file('B')).content().doesNotContain(name('C'));
-    }
-
-    private String name(char server) {
-        return names.get(server - 'A');
-    }
-
-    private List<String> names(String servers) {
-        return letters(servers).map(this::name).toList();
-    }
-
-    private static Stream<Character> letters(String servers) {
-        return servers.chars().mapToObj(letter -> (char) letter);
-    }
-
-    private Site site(char server) {
-        return Objects.requireNonNull(running.get(server));
-    }
-
-    private Path file(char server) {
-        return folder.resolve("members-" + server);
-    }
-
-    private Path data(char server) {
-        return folder.resolve("data-" + server);
-    }
-
-    private void write(String servers, String list) throws IOException {
-        for (char server : letters(servers).toList()) {
-            Path next = Files.write(folder.resolve("next-" + server), names(list));
-            Files.move(next, file(server), StandardCopyOption.ATOMIC_MOVE);
-        }
-    }
-
-    private void startWithLog(String servers) {
-        start(servers, servers);
-        eventually(() -> site('A').publish("a", "first"));
-        awaitMembers(servers, servers);
-        eventually(() -> assertThat(members('A').getChangeable()).isTrue());
-    }
-
-    private void start(String servers, String list) {
-        letters(servers)
-                .map(server -> CompletableFuture.runAsync(() -> start(server, list), Threads.oneEach("start")))
-                .toList()
-                .forEach(CompletableFuture::join);
-    }
-
-    private void start(char server, String list) {
-        try {
-            write(String.valueOf(server), list);
-            Map<Setting, Object> settings = Map.of(
-                    Setting.DURABLE,
-                    isDurable,
-                    Setting.LEAVE_GRACE,
-                    0,
-                    Setting.CLUSTER_PORT,
-                    name(server).replaceFirst(".*:", ""),
-                    Setting.CLUSTER_MEMBERS,
-                    hasFiles ? "file:" + file(server) : String.join(",", names(list)));
-            running.put(server, new Site(data(server), settings));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
-    private void stop(String servers) {
-        letters(servers).map(running::remove).forEach(Site::close);
-    }
-
-    private void restart(String servers, String list) {
-        stop(servers);
-        start(servers, list);
-    }
-
-    private AddMemberResponse add(char at, char server) {
-        return site(at).operator()
-                .addMember(AddMemberRequest.newBuilder().setMember(name(server)).build());
-    }
-
-    private RemoveMemberResponse remove(char at, char server) {
-        return site(at).operator()
-                .removeMember(
-                        RemoveMemberRequest.newBuilder().setMember(name(server)).build());
-    }
-
-    private void lead(char server) {
-        eventually(() -> site('A')
-                .operator()
-                .transferLeader(TransferLeaderRequest.newBuilder()
-                        .setMember(name(server))
-                        .build()));
-    }
-
-    private ListMembersResponse members(char at) {
-        return site(at).operator().listMembers(ListMembersRequest.getDefaultInstance());
-    }
-
-    /** Waits until each of some servers has these members, all as voters. */
-    private void awaitMembers(String at, String expected) {
-        letters(at)
-                .forEach(server -> eventually(() -> {
-                    ListMembersResponse members = members(server);
-                    assertThat(members.getMembersList())
-                            .extracting(Member::getName)
-                            .containsExactlyInAnyOrderElementsOf(names(expected));
-                    assertThat(members.getDurableLog().getVotersList()).isEqualTo(names(expected));
-                    assertThat(members.getDurableLog().getLeader()).isIn(names(expected));
-                }));
-    }
-
-    private int readiness(char server) {
-        try {
-            URI uri = URI.create("http://127.0.0.1:" + site(server).port() + "/health/ready");
-            return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 }

@@ -3,6 +3,7 @@
 package io.roster.server.scenario.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.Member;
@@ -67,5 +68,18 @@ class MemberSettingsTest extends Sites {
                 .singleElement()
                 .satisfies(
                         member -> assertThat(member.getDifferentSettingsList()).containsExactly(settings)));
+    }
+
+    /** An IOException ends the program with 1, after which systemd starts it again. An invalid setting does not. */
+    @Test
+    void aNameThatDoesNotResolveIsNoInvalidSetting() {
+        // No resolver is asked for a label of this length.
+        String host = "a".repeat(64) + ".invalid";
+        Map<Setting, Object> settings =
+                Map.of(Setting.CLUSTER_PORT, ports.get(0), Setting.CLUSTER_MEMBERS, host + ':' + ports.get(0));
+
+        assertThatThrownBy(() -> site("one", settings))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("cannot resolve " + host);
     }
 }

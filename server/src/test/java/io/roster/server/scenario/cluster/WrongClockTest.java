@@ -16,6 +16,7 @@ import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
 import io.roster.server.settings.Setting;
 import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.ratis.RatisLog;
@@ -58,6 +59,9 @@ class WrongClockTest extends Sites {
         assertThat(List.of(lastRefTime(wrong), lastRefTime(right)))
                 .allMatch(ms -> Math.abs(ms - System.currentTimeMillis())
                         < Duration.ofHours(1).toMillis());
+        eventually(() -> assertThat(right.roster("status"))
+                .containsOnlyOnce("it is 40 days " + (days > 0 ? "ahead of" : "behind")));
+        assertThat(right.problems()).noneMatch(each -> each.kind() == Problem.Kind.CLOCK);
     }
 
     /** The clock is behind the earlier restore by these days, or ahead of it. */

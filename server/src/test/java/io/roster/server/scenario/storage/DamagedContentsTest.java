@@ -159,6 +159,7 @@ class DamagedContentsTest extends Sites {
         assertThatThrownBy(() -> FILES.recover(data))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(data.resolve("configs").toString());
-        assertThat(data.toFile().list()).containsExactlyInAnyOrder("audit", "configs", "durable", "registry.clock");
+        assertThat(data.toFile().list())
+                .containsExactlyInAnyOrder("audit", "configs", "durable", "registry.clock", "registry.log-id");
     }
 }

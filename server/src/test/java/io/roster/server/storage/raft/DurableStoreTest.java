@@ -84,7 +84,7 @@ class DurableStoreTest {
                 RatisLog::read,
                 new Workers());
         store.share();
-        store.onOthers(true);
+        store.openForOthers();
         store.awaitRestored();
         commands = new DurableCommands(store, node.registry(), PrincipalQuota.NONE);
     }

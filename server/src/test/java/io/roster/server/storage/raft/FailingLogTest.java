@@ -66,7 +66,7 @@ class FailingLogTest {
         RegistryException refusal = refusal(commands);
         assertThat(refusal.code()).isEqualTo(RegistryException.Code.FAILED_PRECONDITION);
         assertThat(refusal).hasMessage("b:1 cannot apply this change");
-        assertThat(commands.problem()).isEmpty();
+        assertThat(commands.failed()).isZero();
         mixed.close();
     }
 

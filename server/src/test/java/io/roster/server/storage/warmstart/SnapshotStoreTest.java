@@ -4,12 +4,14 @@ package io.roster.server.storage.warmstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.EarlierState;
 import io.roster.server.core.model.Instance;
+import io.roster.server.fixture.Eventually;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,9 +142,7 @@ class SnapshotStoreTest {
         first.registers("orders", Instance.of("10.0.0.2", 80).withWeight(0));
         first.registers("orders", Instance.of("10.0.0.3", 80));
 
-        assertThat(new RemovalFile(folder).count())
-                .as("a start that is killed at once")
-                .isEqualTo(2);
+        Eventually.eventually(() -> assertDoesNotThrow(() -> new RemovalFile(folder).count()) == 2);
         assertThat(restore()).isEqualTo(EarlierState.OUTDATED);
         assertThat(second.list("orders")).containsExactly("10.0.0.3");
 

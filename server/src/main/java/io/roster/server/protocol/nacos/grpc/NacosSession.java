@@ -306,6 +306,13 @@ final class NacosSession implements OutboundStream {
         if (refused != null && !isReplaced && refused.mayBeRenewed(nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat the requests that were rejected because of its token");
         }
+        if (parts.clients().reconnects().isIsolated()
+                && !isReplaced
+                && isJavaClient()
+                && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
+            // It tries the next address of its list, and comes back here if no other member responds.
+            askToReconnect(null, leavingMs(), "most members cannot reach this server");
+        }
         if (!out.isReady()) {
             fanout.slowConsumers().add(this);
         }

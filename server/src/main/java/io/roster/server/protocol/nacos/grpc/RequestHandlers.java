@@ -188,12 +188,21 @@ public final class RequestHandlers {
                         request.response().answering(REGISTERED));
             }
             case DEREGISTER ->
-                replace(
-                        request,
-                        service,
-                        List.of(),
+                commands.executeIfAuthorized(
+                        request.caller(),
+                        new ReplaceInstances(
+                                service, request.session().client(), List.of(), null, named(request.body().instance)),
                         confirming(service, request.response().answering(DEREGISTERED)));
             default -> request.response().send(unsupported(request.body().type));
+        }
+    }
+
+    /** Nacos ignores the instance in a deregistration, so a missing or invalid one is no error. */
+    private @Nullable InstanceKey named(@Nullable InstanceBody body) {
+        try {
+            return body == null ? null : registry.limits().key(body.ip, body.port, body.cluster);
+        } catch (RegistryException invalid) {
+            return null;
         }
     }
 

@@ -20,6 +20,7 @@ import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -346,7 +347,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             session.end(hasLeft ? CloseReason.GRACEFUL : reason);
         }
         parts.endings().onEnd(process, ending(hasLeft));
-        if (client != null && hasLeft) {
+        // A client that has found another member closes this stream in order, and this server may not hear that member.
+        boolean mayHaveMoved = (Objects.equals(toldQuorum, false) || isAskedToLeave.get())
+                && parts.clients().reconnects().isInMinority();
+        if (client != null && hasLeft && !mayHaveMoved) {
             parts.clients().onStreamClosed(client, this, message);
         } else if (client != null) {
             parts.clients().gracePeriods().onStreamLost(client, this, loop(), message);

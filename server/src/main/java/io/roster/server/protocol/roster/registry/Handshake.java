@@ -67,7 +67,8 @@ final class Handshake {
      */
     static Handshake read(ConnectParts parts, Caller caller, ClientMessage message) {
         Hello hello = message.getHello();
-        if (hello.getNeedsQuorum() && parts.members().readIndex().mayBeStale()) {
+        if (hello.getNeedsQuorum()
+                && (parts.members().readIndex().mayBeStale() || parts.members().isIsolated())) {
             throw RegistryException.unavailable("this member has no quorum");
         }
         try {

@@ -42,10 +42,9 @@ final class CommitMark implements Closeable {
     /** No channel, because an interrupt would close that. */
     private final RandomAccessFile file;
 
-    /** What the file has. Guarded by this. */
+    /** The present mark. Guarded by this. */
     private @Nullable TermIndex saved;
 
-    private final AtomicBoolean isDirty = new AtomicBoolean();
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     CommitMark(Path directory) throws IOException {
@@ -99,33 +98,43 @@ final class CommitMark implements Closeable {
         if (saved != null && term <= saved.getTerm() && index <= saved.getIndex()) {
             return;
         }
-        ByteBuffer bytes =
-                ByteBuffer.allocate(BYTES).putInt(VERSION).putLong(term).putLong(index);
-        bytes.putInt(checksum(bytes));
+        saved = TermIndex.valueOf(term, index);
         try {
-            file.seek(0);
-            file.write(bytes.array());
-            saved = TermIndex.valueOf(term, index);
-            isDirty.set(true);
+            write();
         } catch (IOException failure) {
             warnOnce(failure);
         }
     }
 
-    /** Makes the mark outlast a power failure. */
-    void force() {
+    private synchronized void write() throws IOException {
+        if (saved != null) {
+            ByteBuffer bytes = ByteBuffer.allocate(BYTES)
+                    .putInt(VERSION)
+                    .putLong(saved.getTerm())
+                    .putLong(saved.getIndex());
+            bytes.putInt(checksum(bytes));
+            file.seek(0);
+            file.write(bytes.array());
+        }
+    }
+
+    /** Writes the mark again, so that it outlasts a power failure. Returns why that has failed, or an empty string. */
+    String force() {
         try {
-            if (isDirty.getAndSet(false)) {
-                file.getFD().sync();
-            }
+            write();
+            file.getFD().sync();
+            return "";
         } catch (IOException failure) {
             warnOnce(failure);
+            return path + " cannot be written: " + failure.getMessage();
         }
     }
 
     @Override
     public void close() throws IOException {
         force();
+        // A probe that is under way fails now.
+        hasFailed.set(true);
         file.close();
     }
 

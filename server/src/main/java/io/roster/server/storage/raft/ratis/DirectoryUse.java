@@ -33,12 +33,12 @@ final class DirectoryUse implements Closeable {
     static final String ID_FILE = "id";
 
     /** The id of the log, which all its copies have. */
-    private static final String LOG_FILE = "log";
+    private static final String LOG_FILE = CommandLog.ID_FILE;
 
     /** Whether this server has created the log or has joined the group of another one; missing before that. */
     private static final String ROLE_FILE = CommandLog.ROLE_FILE;
 
-    private static final String FOUNDER = "founder";
+    private static final String FOUNDER = CommandLog.FOUNDER;
     private static final String MEMBER = "member";
 
     /** The id of all copies before there was a file with it. */

@@ -2,10 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -35,6 +40,13 @@ final class FollowerAppender extends LogAppenderBase {
 
     private static final long RETRY_MS = 25;
 
+    /** A follower that takes longer than this is asked whether it is still writing. */
+    private static final long SLOW_MS = 700;
+
+    private static final long WATCH_MS = 250;
+
+    private final LogPeers peers;
+
     private final Semaphore wakeUps = new Semaphore(0);
     private final CommitNotices notices = new CommitNotices();
 
@@ -44,8 +56,9 @@ final class FollowerAppender extends LogAppenderBase {
     /** The commit index in the last call that the follower has accepted. */
     private long acceptedCommit = RaftLog.INVALID_LOG_INDEX;
 
-    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, LogPeers peers) {
         super(server, leader, follower);
+        this.peers = peers;
     }
 
     @Override
@@ -66,6 +79,7 @@ final class FollowerAppender extends LogAppenderBase {
 
     @Override
     public void run() throws InterruptedException, RaftLogIOException {
+        watchSlowDisk();
         while (isRunning()) {
             wakeUps.drainPermits();
             long nowNs = System.nanoTime();
@@ -79,6 +93,30 @@ final class FollowerAppender extends LogAppenderBase {
                 send();
             }
         }
+    }
+
+    /**
+     * No heartbeat can pass an entry that a follower is writing. Without another sign of life, Ratis would depose the
+     * leader at each write if most disks are slow.
+     */
+    private void watchSlowDisk() {
+        if (!isRunning()) {
+            return;
+        }
+        boolean isSlow = getFollower().getLastRpcResponseTime().elapsedTimeMs() > SLOW_MS
+                && peers.others().contains(member());
+        var unused = LogStatuses.ask(peers, isSlow ? List.of(member()) : List.of(), answers -> true)
+                .thenAccept(answers -> {
+                    LogStatus status = answers.getOrDefault(member(), LogStatus.getDefaultInstance());
+                    if (status.getAppending()
+                            && !status.getCannotLead()
+                            && status.getTerm() == getServer().getInfo().getCurrentTerm()) {
+                        getFollower().updateLastRpcResponseTime();
+                    }
+                })
+                .thenRunAsync(
+                        this::watchSlowDisk,
+                        CompletableFuture.delayedExecutor(WATCH_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
     private void send() throws InterruptedException, RaftLogIOException {

@@ -37,6 +37,8 @@ final class GroupCalls implements LogPeers.Handler {
     private final Writes writes;
     private final CrashElection election;
     private final LeaderTransfers transfers;
+    private final Withdrawal withdrawal;
+    private final DiskWatch disk;
     private final Executor threads;
 
     /** Taken while a call of a leader is being written. */
@@ -57,6 +59,8 @@ final class GroupCalls implements LogPeers.Handler {
             Writes writes,
             CrashElection election,
             LeaderTransfers transfers,
+            Withdrawal withdrawal,
+            DiskWatch disk,
             Executor threads) {
         this.server = server;
         this.group = group;
@@ -69,6 +73,8 @@ final class GroupCalls implements LogPeers.Handler {
         this.writes = writes;
         this.election = election;
         this.transfers = transfers;
+        this.withdrawal = withdrawal;
+        this.disk = disk;
         this.threads = threads;
     }
 
@@ -106,6 +112,8 @@ final class GroupCalls implements LogPeers.Handler {
                 CompletableFuture.completedFuture(LogAnswer.newBuilder()
                         .setStatus(election.addTo(group.status(machine.digests()).toBuilder())
                                 .setCommonVersion(copies.commonVersion())
+                                .setCannotLead(!withdrawal.reason().isEmpty())
+                                .setAppending(writing.availablePermits() == 0)
                                 .addAllSilent(
                                         call.getStatus().getWithSilent() ? health.silent(any -> true) : List.of()))
                         .build());
@@ -194,6 +202,10 @@ final class GroupCalls implements LogPeers.Handler {
     }
 
     private <T extends MessageLite> CompletableFuture<LogAnswer> raft(RaftCall<T> request) {
+        if (disk.isHung()) {
+            // The calls would pile up behind the one that waits for the disk.
+            return CompletableFuture.failedFuture(new IOException(disk.problem()));
+        }
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
                         call -> {

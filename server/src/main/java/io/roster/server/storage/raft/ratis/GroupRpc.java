@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -44,14 +45,18 @@ final class GroupRpc implements RaftServerRpc {
     /** A snapshot is loaded before the last part of it is answered. */
     private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
 
-    private static final String PEERS = "roster.peers";
+    private static final String FACTORY = "roster.factory";
 
     private final LogPeers peers;
+
+    /** See {@link Withdrawal}. */
+    private final AtomicBoolean isWithdrawn;
 
     /** The names of the servers by the ids of their copies of the log. */
     private final ConcurrentMap<RaftPeerId, String> members = new ConcurrentHashMap<>();
 
-    private GroupRpc(LogPeers peers) {
+    private GroupRpc(LogPeers peers, AtomicBoolean isWithdrawn) {
+        this.isWithdrawn = isWithdrawn;
         this.peers = peers;
     }
 
@@ -65,11 +70,11 @@ final class GroupRpc implements RaftServerRpc {
 
         @Override
         public RpcFactory newFactory(Parameters parameters) {
-            return new Factory(parameters.get(PEERS, LogPeers.class));
+            return parameters.get(FACTORY, Factory.class);
         }
     }
 
-    private record Factory(LogPeers peers) implements ServerFactory {
+    private record Factory(LogPeers peers, AtomicBoolean isWithdrawn) implements ServerFactory {
 
         @Override
         public RpcType getRpcType() {
@@ -78,18 +83,18 @@ final class GroupRpc implements RaftServerRpc {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new GroupRpc(peers);
+            return new GroupRpc(peers, isWithdrawn);
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            return new FollowerAppender(server, state, follower);
+            return new FollowerAppender(server, state, follower, peers);
         }
     }
 
-    static Parameters parameters(LogPeers peers) {
+    static Parameters parameters(LogPeers peers, AtomicBoolean isWithdrawn) {
         Parameters parameters = new Parameters();
-        parameters.put(PEERS, peers, LogPeers.class);
+        parameters.put(FACTORY, new Factory(peers, isWithdrawn), Factory.class);
         return parameters;
     }
 
@@ -157,9 +162,14 @@ final class GroupRpc implements RaftServerRpc {
     private byte[] call(RaftRpcRequestProto header, LogCall.Builder call, long timeoutMs) throws IOException {
         RaftPeerId id = RaftPeerId.valueOf(header.getReplyId());
         String member = members.get(id);
+        String knownAs = members.getOrDefault(RaftPeerId.valueOf(header.getRequestorId()), "");
+        // With another member's replica, this server would collect votes in the name of that member.
+        if (isWithdrawn.get() || peers.others().contains(knownAs)) {
+            throw new IOException("this server cannot lead the Raft log");
+        }
         // A former member votes until it has left the group. But a copy of a data directory that runs at another
         // address must not call the cluster that it came from.
-        boolean isAtKnownAddress = peers.self().equals(members.get(RaftPeerId.valueOf(header.getRequestorId())));
+        boolean isAtKnownAddress = peers.self().equals(knownAs);
         if (member == null || !(peers.others().contains(member) || (isAtKnownAddress && peers.canGrow()))) {
             throw new IOException("server " + id + " at " + member
                     + " is not a member of the cluster (expected: one of " + peers.others() + ")");

@@ -52,6 +52,7 @@ final class LogGroup {
     private final RaftPeerId self;
     private final RaftServer server;
     private final RaftServer.Division division;
+    private final long restoredIndex;
     private final ClientId client = ClientId.randomId();
 
     /** What the leader had committed when it was first asked; -1 before. Used by the thread that opens the log. */
@@ -65,6 +66,8 @@ final class LogGroup {
         this.self = server.getId();
         this.server = server;
         this.division = server.getDivision(RatisLog.GROUP);
+        // The only copy has committed all its entries, although it learns that only when it has elected itself.
+        this.restoredIndex = isAlone() ? division.getRaftLog().getNextIndex() - 1 : committed();
     }
 
     /**
@@ -115,6 +118,17 @@ final class LogGroup {
     /** Whether this server has a copy of a log. */
     boolean hasLog() {
         return find(self) != null;
+    }
+
+    /** The address at which the group has this server's copy; empty if it has none. */
+    String knownAddress() {
+        RaftPeer peer = find(self);
+        return peer == null ? "" : peer.getAddress();
+    }
+
+    /** Whether no entry that this server had committed before its start, or has applied since, has users' data. */
+    boolean isUnused() {
+        return info().getLastAppliedIndex() >= restoredIndex && peers.isUnused();
     }
 
     /** Whether a copy of the log belongs to the group. */
@@ -189,6 +203,9 @@ final class LogGroup {
         long term = info().getCurrentTerm();
         return digests.addTo(peers.status(copies()))
                 .setHasLog(hasLog())
+                .setReplica(isAlone() || isMember() ? self.toString() : "")
+                .setUnused(isUnused())
+                .setApplied(info().getLastAppliedIndex())
                 .setVersion(FormatVersions.KNOWN.newest())
                 .setCommitted(info().isLeaderReady() ? division.getRaftLog().getLastCommittedIndex() : -1)
                 .setTerm(term)

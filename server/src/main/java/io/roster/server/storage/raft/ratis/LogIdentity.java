@@ -5,9 +5,12 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.storage.raft.UnusedLog;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -29,14 +32,21 @@ final class LogIdentity implements LogPeers {
 
     private final LogPeers peers;
     private final DirectoryUse use;
+    private final CommandLog.Applier applier;
+    private final boolean isRebuilt;
     private volatile String id;
+
+    /** Whether the log is unused, and is discarded when it is closed. */
+    private volatile boolean isAbandoned;
 
     /** Which other log the other members have; empty if they have the same. */
     private volatile String difference = "";
 
     private volatile String lastRefusal = "";
 
-    LogIdentity(LogPeers peers, DirectoryUse use) throws IOException {
+    LogIdentity(LogPeers peers, DirectoryUse use, CommandLog.Applier applier) throws IOException {
+        this.applier = applier;
+        this.isRebuilt = Files.exists(use.directory().resolve(CommandLog.REBUILT_FILE));
         this.peers = peers;
         this.use = use;
         this.id = use.logId();
@@ -46,6 +56,28 @@ final class LogIdentity implements LogPeers {
     /** Which other log the other members had at the last comparison; empty if they had the same. */
     String difference() {
         return difference;
+    }
+
+    /** See {@link UnusedLog}. */
+    boolean isUnused() {
+        return applier.isUnused();
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
+    }
+
+    /** Gives the log up, unless this server or another one with the same log has users' data. */
+    void abandonIfUnused(Collection<LogStatus> others) {
+        if (!isAbandoned
+                && isUnused()
+                && others.stream().noneMatch(each -> each.getHasLog() && !isForeign(each) && !each.getUnused())
+                && UnusedLog.isIn(use.directory(), RatisLog::read)) {
+            log.info(
+                    "the Raft log in {} has no data and is no longer that of the cluster, so it is replaced",
+                    use.directory());
+            isAbandoned = true;
+        }
     }
 
     /** Whether the log has an id. */
@@ -58,6 +90,7 @@ final class LogIdentity implements LogPeers {
         return LogStatus.newBuilder()
                 .setLogId(id)
                 .setDirectory(use.directory().toAbsolutePath().toString())
+                .setRebuilt(isRebuilt)
                 .addAllCopies(copies);
     }
 
@@ -91,8 +124,10 @@ final class LogIdentity implements LogPeers {
      */
     static String common(Map<String, LogStatus> others) throws IOException {
         Map<String, String> owners = new TreeMap<>();
+        boolean isAnyUsed = others.values().stream().anyMatch(each -> each.getHasLog() && !each.getUnused());
         others.forEach((member, status) -> {
-            if (status.getHasLog() && !status.getLogId().isEmpty()) {
+            boolean counts = !status.getUnused() || (!isAnyUsed && owners.isEmpty());
+            if (status.getHasLog() && !status.getLogId().isEmpty() && counts) {
                 owners.putIfAbsent(
                         status.getLogId(), member + " has " + name(status.getLogId()) + " in " + status.getDirectory());
             }
@@ -133,7 +168,11 @@ final class LogIdentity implements LogPeers {
                 continue;
             }
             if (isDifferent(status, group.copies())) {
-                found = difference(other.getKey(), status);
+                // Of two logs, an unused one gives way. If both are unused, the one with a quorum stays.
+                if (!status.getUnused() || (status.getCommitted() >= 0 && status.getCopiesCount() > 1)) {
+                    abandonIfUnused(others.values());
+                }
+                found = status.getUnused() || group.isUnused() ? found : difference(other.getKey(), status);
             } else if (id.isEmpty() && !status.getLogId().isEmpty()) {
                 set(status.getLogId());
             }
@@ -153,12 +192,27 @@ final class LogIdentity implements LogPeers {
     private String difference(String member, LogStatus other) {
         return "data-dir: " + use.directory().toAbsolutePath() + " has " + name(id) + ", but " + member + " has "
                 + name(other.getLogId()) + " in " + other.getDirectory()
-                + ". All members must have the same Raft log. To join the others, start this server with an empty data"
-                + " directory; to keep its data, correct --cluster-members";
+                + ". All members must have the same Raft log. " + advice(member, other);
+    }
+
+    /** Only the operator knows which data is newer, so both ways keep the other log. */
+    private String advice(String member, LogStatus other) {
+        String keepOwn = "stop " + member + ", move its directory durable aside, and start both servers";
+        String keepOther = "move this server's directory durable aside, and start it again";
+        if (isRebuilt && !other.getRebuilt()) {
+            return "This server's log was created by roster recover or restore. To complete that, " + keepOwn
+                    + ". Only if the others have accepted changes that you need, " + keepOther;
+        }
+        return (other.getRebuilt() ? "That of " + member + " was created by roster recover or restore. " : "")
+                + "To join the others, " + keepOther + ". To keep this server's data, correct --cluster-members, or "
+                + keepOwn;
     }
 
     /** Fails if the other members had another log at the last comparison. */
     void requireSame() throws IOException {
+        if (isAbandoned) {
+            throw new CommandLog.UnreachableException("the unused Raft log is being replaced");
+        }
         if (!difference.isEmpty()) {
             throw new IOException(difference);
         }
@@ -191,9 +245,9 @@ final class LogIdentity implements LogPeers {
         return !copies.isEmpty() && other.getCopiesCount() > 0 && Collections.disjoint(copies, other.getCopiesList());
     }
 
-    /** Compares again while the log has no id, or while few members have joined it. */
+    /** Compares again while the log has no id or is unused, or while few members have joined it. */
     void update(LogGroup group) {
-        if (group.isShared() && !id.isEmpty()) {
+        if (group.isShared() && !id.isEmpty() && !isUnused()) {
             difference = "";
             return;
         }
@@ -246,5 +300,15 @@ final class LogIdentity implements LogPeers {
     @Override
     public void answerWith(@Nullable Handler handler) {
         peers.answerWith(handler);
+    }
+
+    @Override
+    public boolean isUnreachable() {
+        return peers.isUnreachable();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return peers.isStopping();
     }
 }

@@ -33,6 +33,25 @@ final class LogPreparation {
 
     private LogPreparation() {}
 
+    /** See {@link RatisLog#rejectCopy}. */
+    static void rejectCopy(Path directory, LogPeers peers) throws IOException {
+        String replica = DirectoryUse.read(directory.resolve(DirectoryUse.ID_FILE));
+        String logId = DirectoryUse.read(directory.resolve(CommandLog.ID_FILE));
+        if (replica.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<String, LogStatus> other :
+                LogGroup.statuses(peers, false).entrySet()) {
+            if (other.getValue().getReplica().equals(replica)
+                    && other.getValue().getLogId().equals(logId)) {
+                throw new IOException(
+                        "data-dir: " + directory.toAbsolutePath().getParent() + " is a copy of the data directory of "
+                                + other.getKey() + ", which is running. Start this server with an empty one; it then"
+                                + " replicates the data from the other members");
+            }
+        }
+    }
+
     /** If other servers have the log, this one gets a new copy from them instead of a damaged one. */
     static void setAsideIfDamaged(Path directory, LogPeers peers) throws IOException {
         if (peers.others().isEmpty() || !Files.isDirectory(directory)) {
@@ -113,8 +132,8 @@ final class LogPreparation {
                 return true;
             }
             long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            if (waitedMs > (isComplete ? CREATE_TIMEOUT_MS : JOIN_TIMEOUT_MS)) {
-                throw new CommandLog.UnreachableException("the first change to durable data needs all members"
+            if (peers.isStopping() || waitedMs > (isComplete ? CREATE_TIMEOUT_MS : JOIN_TIMEOUT_MS)) {
+                throw new CommandLog.UnreachableException("creating the Raft log needs all members"
                         + " of the cluster, but "
                         + (isComplete ? "the first one" : missing.isEmpty() ? "one" : String.join(", ", missing))
                         + " does not respond");

@@ -61,7 +61,7 @@ record LogReplicas(List<RaftPeer> voters, List<RaftPeer> listeners) {
                 listeners.stream().filter(condition).toList());
     }
 
-    private static int wantedVoters(int members) {
+    static int wantedVoters(int members) {
         return members >= MOST_VOTERS ? MOST_VOTERS : Math.min(members, USUAL_VOTERS);
     }
 

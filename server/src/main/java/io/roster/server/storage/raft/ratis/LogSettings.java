@@ -73,6 +73,9 @@ final class LogSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, COMMANDS_PER_SNAPSHOT);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
+        // By default, Ratis shuts down after a process pause of a minute.
+        TimeDuration never = TimeDuration.valueOf(10_000, TimeUnit.DAYS);
+        properties.setTimeDuration(RaftServerConfigKeys.CLOSE_THRESHOLD_KEY, never);
         if (hasPeers) {
             RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ms(MIN_ELECTION_MS));
             RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ms(MAX_ELECTION_MS));

@@ -71,6 +71,8 @@ final class OtherCopies {
 
     /** Asks the other members. Returns at once. */
     void ask() {
+        statuses.keySet().retainAll(peers.others());
+        differing.retainAll(peers.others());
         if (peers.size() == 1) {
             // A server that is added later must not hold up writes until it runs.
             noteCommonVersion();
@@ -160,6 +162,11 @@ final class OtherCopies {
                 .map(statuses::get)
                 .mapToInt(status -> status == null ? common : status.getVersion())
                 .reduce(lowest, Math::min);
+    }
+
+    /** What the members that answer have said last. */
+    Map<String, LogStatus> statuses() {
+        return Map.copyOf(statuses);
     }
 
     /** The members that have other data, sorted. */

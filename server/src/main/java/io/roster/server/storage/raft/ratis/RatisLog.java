@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import com.google.common.collect.Streams;
 import com.google.common.io.Closeables;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.files.PrivateFiles;
@@ -12,6 +13,7 @@ import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
+import io.roster.server.storage.raft.UnusedLog;
 import io.roster.server.storage.raft.Voters;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Loggers;
@@ -29,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
@@ -93,6 +96,9 @@ public final class RatisLog implements CommandLog {
     private final Reconfiguration reconfiguration;
     private final OtherCopies copies;
     private final Writes writes;
+    private final DiskWatch disk;
+    private final Withdrawal withdrawal;
+    private final ReplicaProblems replicas;
 
     /** The number of calls of {@link #check}, which one thread makes. */
     private int checks;
@@ -110,7 +116,8 @@ public final class RatisLog implements CommandLog {
             RaftServer server,
             LogMachine machine,
             @Nullable CommitMark mark,
-            Applier applier)
+            Applier applier,
+            AtomicBoolean isWithdrawn)
             throws IOException {
         this.directory = directory;
         this.peers = peers;
@@ -126,7 +133,10 @@ public final class RatisLog implements CommandLog {
         this.threads =
                 peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
-        this.writes = new Writes(directory, server, group, peers, copies, applier);
+        this.disk = new DiskWatch(directory, server.getDivision(GROUP).getRaftLog(), mark, this::isUsable);
+        this.withdrawal = new Withdrawal(peers, group, disk, isWithdrawn);
+        this.replicas = new ReplicaProblems(peers, group, health, copies, info);
+        this.writes = new Writes(disk, server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
         machine.requestSnapshotsWith(this::requestSnapshot);
     }
@@ -176,20 +186,21 @@ public final class RatisLog implements CommandLog {
             mark = peers.canGrow() ? new CommitMark(directory) : null;
             LogMachine machine = new LogMachine(applier, mark);
             RaftPeerId self = RaftPeerId.valueOf(use.id());
-            LogIdentity identity = new LogIdentity(peers, use);
+            LogIdentity identity = new LogIdentity(peers, use, applier);
+            AtomicBoolean isWithdrawn = new AtomicBoolean();
             List<RaftPeer> first = use.isFounder() ? List.of(LogGroup.peer(self, peers.self())) : List.of();
             server = RaftServer.newBuilder()
                     .setServerId(self)
                     .setGroup(RaftGroup.valueOf(GROUP, first))
                     .setStateMachine(machine)
                     .setProperties(LogSettings.properties(directory, peers.canGrow(), isNew))
-                    .setParameters(GroupRpc.parameters(identity))
+                    .setParameters(GroupRpc.parameters(identity, isWithdrawn))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
             boolean canStartAlone =
                     mark == null || mark.restore(server.getDivision(GROUP).getRaftLog());
-            opened = new RatisLog(directory, identity, use, server, machine, mark, applier);
+            opened = new RatisLog(directory, identity, use, server, machine, mark, applier, isWithdrawn);
             opened.awaitReady(isNew, canStartAlone);
             opened.watchProgress();
             // Ratis creates its files for everybody.
@@ -242,6 +253,8 @@ public final class RatisLog implements CommandLog {
                     writes,
                     election,
                     new LeaderTransfers(peers, group),
+                    withdrawal,
+                    disk,
                     callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             awaitGroup(canStartAlone);
@@ -285,13 +298,20 @@ public final class RatisLog implements CommandLog {
         long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (!group.isCaughtUp()) {
+            IOException failure = machine.failure();
+            if (failure != null) {
+                throw failure;
+            }
+            if (peers.isStopping()) {
+                throw new UnreachableException("the server is stopping");
+            }
             if (group.hasLog()) {
                 use.join();
             } else {
                 group.askToJoin();
             }
             boolean isLate = System.nanoTime() - deadline > 0;
-            if (isLate || !group.isShared()) {
+            if (isLate || !group.isShared() || peers.isUnused()) {
                 peers.compare(group);
                 peers.requireSame();
             }
@@ -324,6 +344,7 @@ public final class RatisLog implements CommandLog {
     /** Uses the JDK's timer, because a standalone server has no threads for its group. Ends with the log. */
     private void watchProgress() {
         if (info.isAlive()) {
+            disk.onSecond();
             health.onCommitted(Math.max(group.committed(), info.isLeader() ? -1 : copies.committed()));
             CompletableFuture.delayedExecutor(PROGRESS_MS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(this::watchProgress);
@@ -332,15 +353,18 @@ public final class RatisLog implements CommandLog {
 
     private void check() {
         if (!isUsable()) {
-            // A call from another member opens the log again.
+            withdrawal.onLogFailed();
             peers.answerWith(null);
             return;
         }
         try {
+            withdrawal.update();
             reconfiguration.update();
             if (checks++ % CHECKS_PER_QUESTION == 0) {
                 copies.ask();
-                Objects.requireNonNull(mark).force();
+                if (peers.isUnused() && replicas.isQuorumLost()) {
+                    peers.abandonIfUnused(copies.statuses().values());
+                }
             }
 
             copies.compare(peers::isForeign);
@@ -353,6 +377,11 @@ public final class RatisLog implements CommandLog {
     /** See {@link DurableFiles.Reader#read}. */
     public static void read(Path directory, Applier applier, boolean isDamageAccepted) throws IOException {
         new LogFiles(directory).read(applier, isDamageAccepted);
+    }
+
+    /** Fails if a running member has the same replica as this directory, as on a cloned machine. Changes nothing. */
+    public static void rejectCopy(Path directory, LogPeers peers) throws IOException {
+        LogPreparation.rejectCopy(directory, peers);
     }
 
     /** See {@link DurableFiles.Lock#take}. */
@@ -409,6 +438,9 @@ public final class RatisLog implements CommandLog {
         if (failure != null) {
             return String.valueOf(failure.getMessage());
         }
+        if (!disk.problem().isEmpty()) {
+            return disk.problem();
+        }
         if (!peers.difference().isEmpty() && !group.isShared()) {
             return peers.difference();
         }
@@ -422,7 +454,9 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public Stream<Problem> problems() {
-        return Stream.concat(
+        return Streams.concat(
+                Problem.Kind.DISK.because(disk.problem()),
+                replicas.all(),
                 Problem.Kind.RAFT_SNAPSHOT.because(machine.snapshotProblem()),
                 Problem.Kind.LOG_NOT_APPLIED.because(whyNotApplied()));
     }
@@ -468,7 +502,12 @@ public final class RatisLog implements CommandLog {
 
     @Override
     public boolean isUsable() {
-        return info.isAlive() && machine.failure() == null && !promotion.needsRestart();
+        return info.isAlive() && machine.failure() == null && !promotion.needsRestart() && !peers.isAbandoned();
+    }
+
+    @Override
+    public boolean awaitsRepair() {
+        return disk.isFull();
     }
 
     @Override
@@ -480,6 +519,7 @@ public final class RatisLog implements CommandLog {
             threads.shutdownNow();
         }
         callThreads.shutdownNow();
+        disk.close();
         machine.beginClosing();
         try {
             server.close();
@@ -488,6 +528,9 @@ public final class RatisLog implements CommandLog {
             PrivateFiles.restrictAll(directory);
             Closeables.close(mark, true);
             use.close();
+        }
+        if (peers.isAbandoned()) {
+            UnusedLog.discard(directory, RatisLog::read);
         }
     }
 }

@@ -104,7 +104,7 @@ final class Reconfiguration {
         }
     }
 
-    /** Adds a server if this one leads the group. A former copy of the same server is removed. */
+    /** Adds a server if this one leads the group. A former copy at the same address is removed. */
     void add(LogJoin request) {
         String member = request.getMember();
         if (!info.isLeaderReady() || !peers.others().contains(member)) {
@@ -115,7 +115,10 @@ final class Reconfiguration {
         boolean isThere = present.all().stream()
                 .anyMatch(peer ->
                         peer.getId().equals(added.getId()) && peer.getAddress().equals(member));
-        if (isThere || mustWait(member)) {
+        // A copy of a data directory looks like a move. It is one only if the former address has left the cluster.
+        boolean isTaken = present.all().stream()
+                .anyMatch(peer -> peer.getId().equals(added.getId()) && (isSelf(peer) || peers.keepsCopy(name(peer))));
+        if (isThere || isTaken || mustWait(member)) {
             return;
         }
         LogReplicas others = present.only(peer ->
@@ -207,7 +210,9 @@ final class Reconfiguration {
                     Set<String> silent = new HashSet<>(health.silent(any -> true));
                     answers.forEach((member, answer) -> {
                         LogStatus status = answer.join().getStatus();
-                        if (status.getHasLog() && status.getTerm() == info.getCurrentTerm()) {
+                        if (status.getHasLog()
+                                && !status.getCannotLead()
+                                && status.getTerm() == info.getCurrentTerm()) {
                             connected.add(member);
                             silent.addAll(status.getSilentList());
                         }

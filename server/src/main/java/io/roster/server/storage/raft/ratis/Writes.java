@@ -14,7 +14,6 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.SentenceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -48,7 +47,12 @@ final class Writes {
 
     private static final long RETRY_MS = 50;
 
-    private final Path directory;
+    private static final LogWriteResult TIMED_OUT =
+            result(Outcome.OUTCOME_FAILED, "the disks did not confirm it in time").toBuilder()
+                    .setUncertain(true)
+                    .build();
+
+    private final DiskWatch disk;
     private final RaftServer server;
 
     /** The log itself: the server would hand each request to another thread and wait for that. */
@@ -121,14 +125,14 @@ final class Writes {
      * @param applier checks what other servers want to write
      */
     Writes(
-            Path directory,
+            DiskWatch disk,
             RaftServer server,
             LogGroup group,
             LogPeers peers,
             OtherCopies copies,
             CommandLog.Applier applier)
             throws IOException {
-        this.directory = directory;
+        this.disk = disk;
         this.server = server;
         this.client = ClientId.valueOf(
                 new UUID(origin(server.getId()), UUID.randomUUID().getLeastSignificantBits()));
@@ -229,9 +233,9 @@ final class Writes {
     private void start(Batch next, String leader) {
         CompletableFuture<LogWriteResult> result;
         try {
-            DiskSpace.check(directory, next.entry.length);
+            disk.check(next.entry.length);
             result = leader.equals(peers.self())
-                    ? writeHere(client, next.number, next.entry)
+                    ? writeOwn(next)
                     : peers.call(leader, forwarded(next), CALL_TIMEOUT_MS + LogSettings.transferMs(next.entry.length))
                             .thenApply(answer -> answer.getWrite());
         } catch (IOException full) {
@@ -247,6 +251,18 @@ final class Writes {
                         : result(Outcome.OUTCOME_NOT_LEADER, leader + " did not respond").toBuilder()
                                 .setUncertain(true)
                                 .build()));
+    }
+
+    /**
+     * An entry that times out is not sent again, because a standalone server would apply it twice. So it gets more time
+     * than a forwarded one.
+     */
+    private CompletableFuture<LogWriteResult> writeOwn(Batch batch) {
+        return writeHere(client, batch.number, batch.entry)
+                .completeOnTimeout(
+                        TIMED_OUT,
+                        2 * (TIMEOUT_MS + LogSettings.transferMs(batch.entry.length)),
+                        TimeUnit.MILLISECONDS);
     }
 
     /** The next entry to send, or null if it must wait. */
@@ -365,7 +381,7 @@ final class Writes {
     }
 
     private CompletableFuture<LogWriteResult> writeHere(ClientId owner, long number, byte[] entry) {
-        String shortage = group.shortage();
+        String shortage = disk.isHung() ? disk.problem() : group.shortage();
         if (shortage != null) {
             return CompletableFuture.completedFuture(result(Outcome.OUTCOME_NOT_LEADER, shortage));
         }

@@ -26,6 +26,7 @@ import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,7 @@ class ReadinessTest {
                 "/health/ready",
                 PlainApi.INSTANCE,
                 Permission.NONE,
-                new HealthRoutes(state::get, durable::get, Members.NONE)::ready);
+                new HealthRoutes(state::get, durable::get, Members.NONE, List::of)::ready);
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,

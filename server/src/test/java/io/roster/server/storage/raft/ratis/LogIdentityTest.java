@@ -86,7 +86,7 @@ class LogIdentityTest {
                         id(other),
                         // Any of the others.
                         " in " + other.directory().resolveSibling("server-"),
-                        "start this server with an empty data directory");
+                        "move this server's directory durable aside");
     }
 
     @Test

@@ -96,16 +96,24 @@ final class HeartbeatCalls {
     }
 
     private Consumer<@Nullable Long> answer(Exchange exchange) {
-        return intervalMs -> exchange.json(
-                200,
-                new Answer(
-                        intervalMs == null
-                                        || intervalMs
-                                                == reader.limits().heartbeats().intervalMs()
-                                ? switches.heartbeatIntervalMs()
-                                : intervalMs,
-                        intervalMs == null ? NOT_REGISTERED : RECORDED,
-                        switches.hasLightHeartbeats()));
+        return intervalMs -> {
+            // Clients in other languages may pass an error on to their application.
+            if (intervalMs != null && exchange.agent().startsWith("Nacos-Java-Client")) {
+                clients.reconnects().redirectHeartbeat();
+            }
+            exchange.json(
+                    200,
+                    new Answer(
+                            intervalMs == null
+                                            || intervalMs
+                                                    == reader.limits()
+                                                            .heartbeats()
+                                                            .intervalMs()
+                                    ? switches.heartbeatIntervalMs()
+                                    : intervalMs,
+                            intervalMs == null ? NOT_REGISTERED : RECORDED,
+                            switches.hasLightHeartbeats()));
+        };
     }
 
     private static InstanceBody read(String json) {

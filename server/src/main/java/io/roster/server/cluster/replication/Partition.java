@@ -1,0 +1,82 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.replication;
+
+import io.roster.proto.cluster.v1.Beacon;
+import io.roster.server.client.Reconnects;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Derives from the links on which side of a network partition this server is. Confined to the loop of the links. */
+final class Partition {
+
+    /** After a majority is back, the other members, which may have this server's clients, get this long to follow. */
+    private static final long REJOIN_MS = 15_000;
+
+    /** A short interruption should move no client. */
+    private static final long ISOLATION_MS = 2_000;
+
+    /** A longer gap between two updates is a pause of this server. The others then need time to connect again. */
+    private static final long PAUSE_MS = 1_500;
+
+    private final String self;
+    private final Reconnects reconnects;
+    private long inMinorityAtMs;
+    private long heardAtMs;
+    private long updatedAtMs;
+
+    Partition(String self, Reconnects reconnects, long nowMs) {
+        this.self = self;
+        this.reconnects = reconnects;
+        this.updatedAtMs = nowMs;
+        this.heardAtMs = nowMs + Link.SILENCE_MS;
+    }
+
+    /**
+     * Publishes the result to the {@link Reconnects}.
+     *
+     * @param size the number of members that count
+     * @param seesMoves whether this server hears a majority
+     */
+    void update(List<Link> links, int size, boolean seesMoves, long nowMs) {
+        if (!seesMoves) {
+            inMinorityAtMs = nowMs;
+            reconnects.inMinority(true);
+        } else if (nowMs - inMinorityAtMs >= REJOIN_MS
+                || links.stream().allMatch(link -> link.isCurrent() || isDown(link))) {
+            reconnects.inMinority(false);
+        }
+        Set<String> hearing = hearing(links);
+        long others = links.stream()
+                .filter(link -> !isDown(link)
+                        && !hearing.contains(link.member().name())
+                        && link.beacon().getPhase() != Beacon.Phase.PHASE_JOINING)
+                .count();
+        if (nowMs - updatedAtMs > PAUSE_MS) {
+            heardAtMs = nowMs + Link.SILENCE_MS;
+        } else if (others <= size / 2) {
+            heardAtMs = Math.max(heardAtMs, nowMs);
+        }
+        updatedAtMs = nowMs;
+        reconnects.isolated(nowMs - heardAtMs >= ISOLATION_MS);
+    }
+
+    private static boolean isDown(Link link) {
+        return link.isForgotten() || link.runs().lost().hasEnded();
+    }
+
+    /** The members that are known to receive this server's registrations, directly or through others. */
+    private Set<String> hearing(List<Link> links) {
+        Set<String> found = new HashSet<>(Set.of(self));
+        List<String> next;
+        do {
+            next = links.stream()
+                    .filter(link -> link.isCurrent() && !Collections.disjoint(link.connectedMembers(), found))
+                    .map(link -> link.member().name())
+                    .toList();
+        } while (found.addAll(next));
+        return found;
+    }
+}
