@@ -244,6 +244,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         if (savesState) {
             var unused = membership.copied().thenRun(saved::start);
         }
+        base.node().startupGrace().watchPauses(membership::isBehindAfterPause);
         agreement.start();
         watcher.start();
     }

@@ -38,7 +38,7 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
                 () -> node.startupGrace().mayMissInstances()
                         || node.clients().reconnects().isInMinority()
                         || members.readIndex().mayBeStale(),
-                isDismissing);
+                () -> isDismissing.getAsBoolean() || node.startupGrace().isBehindAfterPause());
         return new DnsPort(address, server);
     }
 

@@ -22,6 +22,11 @@ enum ClientKind {
         return this == SDK || this == NACOS_1 || this == NACOS_2;
     }
 
+    /** Whether it gives up on a member that accepts connections but does not respond, within half a minute. */
+    boolean leavesAFrozenMember() {
+        return this != NACOS_1 && this != EUREKA && this != XDS;
+    }
+
     /** Whether it keeps its member for as long as that responds. */
     boolean staysAtItsMember() {
         return this == DNS || this == XDS;

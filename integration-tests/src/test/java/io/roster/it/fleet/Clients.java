@@ -67,6 +67,7 @@ final class Clients {
     }
 
     /** The JDK's resolver. It asks the next member after a timeout or SERVFAIL, and has no cache. */
+    @SuppressWarnings("BanJNDI") // It only reads address records from the members.
     private void resolve(Client.Task task) {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,7 @@ final class Fleet {
     private final List<Oracle.View> newcomers = new ArrayList<>();
     private final List<Provider> failing = new ArrayList<>();
 
-    /** How long each expectation took, for the log. */
+    /** Gets how long each expectation took, and what it waited for last. */
     private final PrintStream steps;
 
     private boolean hasFailingInstances;
@@ -144,19 +146,24 @@ final class Fleet {
         }
     }
 
-    void expectNewConsumersServed() {
+    void expectNewConsumersServed(Predicate<ClientKind> kinds) {
         expect(
                 "lists for the new consumers",
                 STATUS,
-                () -> assertThat(newcomers).allMatch(Oracle.View::hasList));
+                () -> assertThat(newcomers)
+                        .filteredOn(view -> kinds.test(view.kind))
+                        .allMatch(Oracle.View::hasList));
     }
 
-    /** A provider of each kind deregisters, and another one starts at this member. */
-    void replaceProviders(int member) throws Exception {
+    /** A provider of each kind starts at this member, and one of each of some kinds deregisters. */
+    void replaceProviders(int member, Predicate<ClientKind> kinds) throws Exception {
         for (ClientKind kind : ClientKind.providers()) {
             guests.add(start("joiner", kind, member, ""));
         }
-        stop(leavers);
+        List<Application> leaving =
+                leavers.stream().filter(each -> kinds.test(each.view().kind)).toList();
+        leavers.removeAll(leaving);
+        stop(leaving);
     }
 
     /** A write through each of these members must succeed within 15 s from now. */
@@ -200,8 +207,10 @@ final class Fleet {
         awaitNews();
         oracle.settle();
         newcomers.clear();
-        stop(leavers);
+        guests.addAll(leavers);
+        leavers.clear();
         stop(guests);
+        guests.clear();
         return oracle.takeViolations();
     }
 
@@ -209,14 +218,16 @@ final class Fleet {
     void expect(String what, Duration within, ThrowingCallable assertion) {
         Stopwatch watch = Stopwatch.createStarted();
         Throwable failure = catchThrowable(assertion);
+        String lastObstacle = "";
         while (failure != null && watch.elapsed().compareTo(within) < 0) {
+            lastObstacle = String.valueOf(failure.getMessage()).replace('\n', ' ');
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(250));
             failure = catchThrowable(assertion);
         }
         if (failure != null || watch.elapsed().compareTo(within) > 0) {
             oracle.report("waited " + watch + " for " + what + (failure == null ? "" : ": " + failure.getMessage()));
         }
-        steps.println(Instant.now() + " " + what + ": " + watch);
+        steps.println(Instant.now() + " " + what + ": " + watch + lastObstacle);
     }
 
     void close() throws IOException {
@@ -275,15 +286,19 @@ final class Fleet {
 
     /** Their ports stay open, so that crash detection cannot make up for a lost deregistration. */
     private void stop(List<Application> group) {
-        for (Application each : group) {
-            each.view().end();
-            Provider provider = each.provider();
-            if (provider != null) {
-                provider.state = Provider.State.LEAVING;
-                expect("the deregistration of " + provider, Timeouts.EVENT, each.client()::deregister);
-            }
-            each.client().close();
+        group.stream()
+                .map(each -> CompletableFuture.runAsync(() -> stop(each), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void stop(Application application) {
+        application.view().end();
+        Provider provider = application.provider();
+        if (provider != null) {
+            provider.state = Provider.State.LEAVING;
+            expect("the deregistration of " + provider, Timeouts.EVENT, application.client()::deregister);
         }
-        group.clear();
+        application.client().close();
     }
 }

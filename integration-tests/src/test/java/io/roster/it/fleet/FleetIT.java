@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,7 @@ class FleetIT {
             fleet.expectWrites(Members.without(member));
             if (member == 2) {
                 // In an upgrade, no member of the previous release is left now.
-                fleet.replaceProviders(1);
+                fleet.replaceProviders(1, any -> true);
                 fleet.expectProblem(Members.without(member), UNREACHABLE, member);
             }
             fleet.members.start(member);
@@ -87,7 +88,7 @@ class FleetIT {
             }
         }
         fleet.startConsumers(0);
-        fleet.expectNewConsumersServed();
+        fleet.expectNewConsumersServed(any -> true);
     }
 
     @Test
@@ -109,8 +110,8 @@ class FleetIT {
         fleet.startConsumers(0);
         fleet.expectRejectedWrite(2);
         fleet.expectProblem(List.of(2), UNREACHABLE, 1);
-        fleet.replaceProviders(2);
-        fleet.expectNewConsumersServed();
+        fleet.replaceProviders(2, any -> true);
+        fleet.expectNewConsumersServed(any -> true);
         fleet.members.start(0);
         fleet.expectWrites(List.of(0, 2));
         fleet.members.start(1);
@@ -135,9 +136,11 @@ class FleetIT {
         fleet.begin(member);
         fleet.members.pause(member);
         Stopwatch fault = Stopwatch.createStarted();
-        workWithout(fleet, member, UNREACHABLE);
+        // A weaker result: the other clients wait for their own long timeouts before they ask the next member.
+        workWithout(fleet, member, UNREACHABLE, ClientKind::leavesAFrozenMember);
         outlastEveryLease(fault);
         fleet.members.resume(member);
+        fleet.members.awaitLists(member);
     }
 
     @Test
@@ -152,6 +155,7 @@ class FleetIT {
         for (int member : Members.ALL) {
             fleet.members.resume(member);
         }
+        Members.ALL.forEach(fleet.members::awaitLists);
     }
 
     @Test
@@ -253,12 +257,17 @@ class FleetIT {
 
     /** What must work while one member has a fault that has just begun. */
     private static void workWithout(Fleet fleet, int faulty, String problem) throws Exception {
+        workWithout(fleet, faulty, problem, any -> true);
+    }
+
+    private static void workWithout(Fleet fleet, int faulty, String problem, Predicate<ClientKind> prompt)
+            throws Exception {
         List<Integer> sound = Members.without(faulty);
         fleet.expectWrites(sound);
         fleet.startConsumers(faulty);
         fleet.expectProblem(sound, problem, faulty);
-        fleet.expectNewConsumersServed();
-        fleet.replaceProviders(sound.get(0));
+        fleet.expectNewConsumersServed(prompt);
+        fleet.replaceProviders(sound.get(0), prompt);
         fleet.expectWrites(sound);
     }
 

@@ -148,6 +148,11 @@ final class Members {
 
     void resume(int member) throws Exception {
         cluster.resume(member);
+    }
+
+    /** A member that has resumed gives out no lists until it has caught up. */
+    void awaitLists(int member) {
+        Wait.until("the lists of member " + member, () -> api(member).serves("/eureka/apps"));
         running.add(member);
     }
 

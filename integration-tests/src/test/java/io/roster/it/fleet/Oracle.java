@@ -30,7 +30,7 @@ final class Oracle {
     final class View {
 
         private final String name;
-        private final ClientKind kind;
+        final ClientKind kind;
         private final Set<Provider> dropped = new HashSet<>();
         private @Nullable Map<String, Double> list;
         private long content = -1;

@@ -18,8 +18,7 @@ public final class Reconnects {
     private volatile boolean inCluster;
     private volatile boolean isInMinority;
     private volatile boolean isIsolated;
-
-    Reconnects() {}
+    private volatile boolean isMemberSilent;
 
     public boolean areExpected() {
         return afterStart || inCluster;
@@ -51,6 +50,18 @@ public final class Reconnects {
     /** Whether a majority may be running that does not hear this server, and will remove its clients' instances. */
     public boolean isIsolated() {
         return isIsolated;
+    }
+
+    /**
+     * Whether heartbeats may be going to a member that is frozen or partitioned. HTTP clients wait there for longer
+     * than their leases. So a lease stays while its instance accepts connections.
+     */
+    public boolean isMemberSilent() {
+        return isMemberSilent;
+    }
+
+    public void memberSilent(boolean isNow) {
+        isMemberSilent = isNow;
     }
 
     public void inMinority(boolean isNow) {

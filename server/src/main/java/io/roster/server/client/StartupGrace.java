@@ -51,6 +51,7 @@ public final class StartupGrace {
     private volatile boolean isOver;
     private volatile LongSupplier connections = () -> 0;
     private volatile BooleanSupplier expectsRetries = () -> false;
+    private volatile BooleanSupplier isBehind = () -> false;
     private volatile EarlierState earlier = EarlierState.UNKNOWN;
     private volatile long startMs;
     private volatile long lateClientsMs;
@@ -119,6 +120,23 @@ public final class StartupGrace {
     /** Lets it last while many of the gRPC connections since the start do not get as far as a handshake. */
     public void watchConnections(LongSupplier opened) {
         connections = opened;
+    }
+
+    /** A member that resumes after a process pause is like one that starts: it must first get the others' lists. */
+    public void watchPauses(BooleanSupplier isBehindAfterPause) {
+        isBehind = isBehindAfterPause;
+    }
+
+    public boolean isBehindAfterPause() {
+        return isBehind.getAsBoolean();
+    }
+
+    /** Rejects a poll with UNAVAILABLE if its caller may have a newer list from another member. */
+    public void checkCaughtUp() {
+        if (isBehindAfterPause()) {
+            throw RegistryException.unavailable("the server was paused and its lists may be old; try again")
+                    .retryAfter(LATE_MS);
+        }
     }
 
     public boolean isOver() {

@@ -40,6 +40,7 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
             @Nullable String namespace,
             @Nullable String service,
             BiFunction<ServiceName, Instance, ScrapeTarget> target) {
+        startupGrace.checkCaughtUp();
         if (startupGrace.mayMissInstances()) {
             // Prometheus keeps its targets after an error.
             throw startupGrace.refusal();

@@ -113,6 +113,7 @@ public final class ClaimMapper {
                 stored.getTimedOut(),
                 stored.getFailing(),
                 stored.getOverdue(),
+                stored.getAbandoned(),
                 stored.hasInTrafficSinceMs()
                         ? new TrafficRecord(stored.getInTrafficSinceMs(), stored.getFormerIpsList())
                         : null);

@@ -68,7 +68,8 @@ final class ClaimsBuilder {
                 .setStamp(claim.stamp())
                 .setTimedOut(claim.isTimedOut())
                 .setFailing(claim.isFailing())
-                .setOverdue(claim.isOverdue());
+                .setOverdue(claim.isOverdue())
+                .setAbandoned(claim.isAbandoned());
         if (!key.cluster().equals(InstanceKey.DEFAULT_CLUSTER)) {
             added.setCluster(key.cluster());
         }

@@ -326,6 +326,16 @@ final class Link {
         return areAwaited && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
     }
 
+    /** Whether the member may still accept connections, although this server has not heard from it lately. */
+    boolean isSilent() {
+        return !isCurrent() && !isDown() && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
+    }
+
+    /** Whether its port refuses connections, or an operator has said that it will not return. */
+    boolean isDown() {
+        return isForgotten() || runs.lost().hasEnded();
+    }
+
     /** Whether this server lists all instances of the member: it has them from the member, or they have ended with it. */
     boolean isKnown() {
         return isComplete() || runs.isOver();

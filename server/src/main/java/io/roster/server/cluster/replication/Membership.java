@@ -64,6 +64,7 @@ public final class Membership {
 
     private final Majority majority = new Majority();
     private final Partition partition;
+    private final PauseRecovery pauses;
 
     /** Written by the loop. */
     private volatile long clockLeadMs;
@@ -148,6 +149,7 @@ public final class Membership {
                 () -> view.beacon().getConnectedList(),
                 refusals);
         this.links = new Links(members.others(), transports, context);
+        this.pauses = new PauseRecovery(loop, links);
     }
 
     public Feeds feeds() {
@@ -180,6 +182,7 @@ public final class Membership {
         var unused = links.start(saved)
                 .thenCompose(applied -> registry.whenPublished())
                 .thenAccept(copied::complete);
+        pauses.start();
         loop.every(CHECK_MS, this::check);
     }
 
@@ -234,6 +237,7 @@ public final class Membership {
 
         context.clients().reconnects().expectInCluster(links.withFormer().anyMatch(Link::expectsReconnects));
         links.closeUnneeded();
+        pauses.check();
         view = ClusterView.of(newViews(), next, newProblem(), links.present());
         long ownMs = loop.wallClockMs();
         clockLeadMs = seesMoves ? ownMs - view.wallClockMs(ownMs, CLOCK_TOLERANCE_MS) : 0;
@@ -291,6 +295,11 @@ public final class Membership {
     /** How far this server's clock is ahead of most members; 0 if they agree. Any thread. */
     public long clockLeadMs() {
         return clockLeadMs;
+    }
+
+    /** See {@link PauseRecovery}. Any thread. */
+    public boolean isBehindAfterPause() {
+        return pauses.isBehind();
     }
 
     /** See {@link Reconnects#isIsolated}. Any thread. */

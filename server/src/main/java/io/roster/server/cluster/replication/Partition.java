@@ -24,6 +24,7 @@ final class Partition {
     private final String self;
     private final Reconnects reconnects;
     private long inMinorityAtMs;
+    private long silentUntilMs = Long.MIN_VALUE;
     private long heardAtMs;
     private long updatedAtMs;
 
@@ -45,12 +46,20 @@ final class Partition {
             inMinorityAtMs = nowMs;
             reconnects.inMinority(true);
         } else if (nowMs - inMinorityAtMs >= REJOIN_MS
-                || links.stream().allMatch(link -> link.isCurrent() || isDown(link))) {
+                || links.stream().allMatch(link -> link.isCurrent() || link.isDown())) {
             reconnects.inMinority(false);
         }
+        if (links.stream().anyMatch(Link::isSilent)) {
+            silentUntilMs = nowMs + Link.SILENCE_MS;
+        }
+        reconnects.memberSilent(nowMs < silentUntilMs);
+        updateIsolation(links, size, nowMs);
+    }
+
+    private void updateIsolation(List<Link> links, int size, long nowMs) {
         Set<String> hearing = hearing(links);
         long others = links.stream()
-                .filter(link -> !isDown(link)
+                .filter(link -> !link.isDown()
                         && !hearing.contains(link.member().name())
                         && link.beacon().getPhase() != Beacon.Phase.PHASE_JOINING)
                 .count();
@@ -61,10 +70,6 @@ final class Partition {
         }
         updatedAtMs = nowMs;
         reconnects.isolated(nowMs - heardAtMs >= ISOLATION_MS);
-    }
-
-    private static boolean isDown(Link link) {
-        return link.isForgotten() || link.runs().lost().hasEnded();
     }
 
     /** The members that are known to receive this server's registrations, directly or through others. */

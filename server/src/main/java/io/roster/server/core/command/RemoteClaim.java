@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param isTimedOut whether heartbeats are missing, so that the instance counts as unhealthy
  * @param isFailing whether the other server's health check of the instance fails
  * @param isOverdue whether the other server keeps it only because it is in the minority
+ * @param isAbandoned see {@link Tombstone#ABANDONED}
  * @param traffic null if the other server has sent none
  */
 public record RemoteClaim(
@@ -24,5 +25,6 @@ public record RemoteClaim(
         boolean isTimedOut,
         boolean isFailing,
         boolean isOverdue,
+        boolean isAbandoned,
         @Nullable TrafficRecord traffic)
         implements ClientAction {}

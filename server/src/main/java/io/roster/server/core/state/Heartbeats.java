@@ -7,7 +7,6 @@ import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Lease;
 import io.roster.server.loop.EventLoop;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +25,7 @@ final class Heartbeats {
     /** Heartbeats missing before this moment do not count: the server could not receive them. */
     private long receivingSinceMs;
 
-    private BooleanSupplier expectsReconnects = () -> false;
-    private BooleanSupplier isInMinority = () -> false;
+    private Reconnects reconnects = new Reconnects();
 
     Heartbeats(EventLoop loop, Claims claims, SelfPreservation selfPreservation) {
         this.loop = loop;
@@ -37,13 +35,12 @@ final class Heartbeats {
     }
 
     /** Sets when leases do not time out. */
-    void awaitReconnects(Reconnects reconnects) {
-        expectsReconnects = reconnects::areExpected;
-        isInMinority = reconnects::isInMinority;
+    void awaitReconnects(Reconnects ofServer) {
+        reconnects = ofServer;
     }
 
     boolean isInMinority() {
-        return isInMinority.getAsBoolean();
+        return reconnects.isInMinority();
     }
 
     LeasedServices services() {
@@ -101,7 +98,7 @@ final class Heartbeats {
 
     private void check(Registration claim, boolean isChecked, HealthCheckPolicy policy) {
         Lease lease = claim.lease();
-        if (lease == null || (claim.isReconnecting() && expectsReconnects.getAsBoolean())) {
+        if (lease == null || (claim.isReconnecting() && reconnects.areExpected())) {
             return;
         }
         long heartbeatMs = claim.lastHeartbeatMs();
@@ -117,13 +114,13 @@ final class Heartbeats {
         if (claim.lastHeartbeatMs() != heartbeatMs) {
             return;
         }
-        if (isInMinority()) {
-            // Its heartbeats may reach another member, so only a crash counts. Each check looks for one.
-            claim.hasOverdueLease = true;
-            if (claim.suspicion() != Suspicion.ASKED && selfPreservation.asks(claim)) {
-                claim.suspicion(Suspicion.ASKED);
-            }
-        } else if (decision == HealthDecision.REMOVE || !isAsked(claim)) {
+        boolean mayBeatElsewhere = isInMinority() || reconnects.isMemberSilent();
+        if (mayBeatElsewhere && claim.suspicion() == Suspicion.ALIVE) {
+            // Each check looks for a crash again.
+            claim.suspicion(Suspicion.NONE);
+        }
+        claim.hasOverdueLease |= isInMinority();
+        if ((decision == HealthDecision.REMOVE && !mayBeatElsewhere) || !isAsked(claim)) {
             lose(claim, decision, silenceMs);
         }
     }

@@ -307,7 +307,7 @@ public final class Registration extends ClientRegistration implements ClientActi
     }
 
     /** Whether its client has no session and has lost its connection, so that it can return only with another id. */
-    boolean isAbandoned() {
+    public boolean isAbandoned() {
         if (client instanceof ConnectionBasedClient stream) {
             return stream.session() == null && (stream.isClosed() || stream.disconnectedAtMs() != null);
         }

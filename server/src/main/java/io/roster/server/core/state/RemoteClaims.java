@@ -132,8 +132,9 @@ final class RemoteClaims {
     }
 
     private boolean isDeregistered(ServiceState service, RemoteClaim claim) {
-        Tombstone tombstone = tombstones.find(
-                service.name(), claim.instance().key(), claim.client().id());
+        String named =
+                claim.isAbandoned() ? Tombstone.ABANDONED : claim.client().id();
+        Tombstone tombstone = tombstones.find(service.name(), claim.instance().key(), named);
         return tombstone != null && !claim.isAfter(tombstone);
     }
 
@@ -189,6 +190,7 @@ final class RemoteClaims {
                 moved.isTimedOut(),
                 moved.isFailing(),
                 /* isOverdue= */ false,
+                /* isAbandoned= */ false,
                 moved.traffic());
         add(service, owner, claim, moved);
         if (former instanceof RemoteClient remote) {

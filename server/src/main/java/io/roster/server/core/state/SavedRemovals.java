@@ -28,8 +28,9 @@ final class SavedRemovals {
         this.loop = loop;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Many removals share one future.
     void onRecording(CompletableFuture<?> recorded) {
-        if (!recorded.equals(latest)) {
+        if (recorded != latest) {
             latest = recorded;
             var unused = recorded.whenComplete((done, failure) -> loop.execute(this::release));
         }

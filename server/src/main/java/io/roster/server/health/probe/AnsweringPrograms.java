@@ -15,7 +15,8 @@ import java.util.Map;
 
 /**
  * Keeps the instances of a lost Nacos client while its program answers. Such a client cannot continue its session: it
- * connects as a new client, and registers again up to 30 s later. Thread: any.
+ * connects as a new client, and registers again up to 30 s later. The same holds for the leases of a
+ * {@linkplain Reconnects#isMemberSilent silent member}. Thread: any.
  *
  * @param loop the loop of {@code programs}
  * @param keptMs how long the instances stay at most
@@ -27,8 +28,7 @@ record AnsweringPrograms(
 
     /** Releases the registrations of a lost client: at once, or when they need not stay any longer. */
     void release(Client client, Runnable release) {
-        Map<Address, HealthCheck> addresses =
-                keptMs > 0 && isAwaited(client) ? ClientAddresses.of(client, networks) : null;
+        Map<Address, HealthCheck> addresses = isAwaited(client) ? ClientAddresses.of(client, networks) : null;
         if (addresses == null || addresses.isEmpty()) {
             release.run();
         } else {
@@ -36,12 +36,17 @@ record AnsweringPrograms(
         }
     }
 
-    /** Whether a client had a stream without a session, and no other client has registered all its instances again. */
-    private static boolean isAwaited(Client client) {
+    /** Whether a client may still return, and no other client has registered all its instances again. */
+    private boolean isAwaited(Client client) {
         boolean hasNoSession = client instanceof RemoteClient remote
                 ? !remote.isLeased() && remote.session() == null
                 : client instanceof ConnectionBasedClient stream && stream.session() == null;
-        return hasNoSession && client.registrations().stream().anyMatch(each -> !each.wasReplaced());
+        return ((hasNoSession && keptMs > 0) || mayBeatElsewhere(client))
+                && client.registrations().stream().anyMatch(each -> !each.wasReplaced());
+    }
+
+    private boolean mayBeatElsewhere(Client client) {
+        return client instanceof RemoteClient remote && remote.isLeased() && reconnects.isMemberSilent();
     }
 
     /** The wait for one client. Confined to the loop. */
@@ -62,7 +67,7 @@ record AnsweringPrograms(
         }
 
         private void onDeadline() {
-            if (reconnects.isInMinority()) {
+            if (reconnects.isInMinority() || mayBeatElsewhere(client)) {
                 deadline = loop.after(ASK_MS, this::onDeadline);
             } else {
                 end();

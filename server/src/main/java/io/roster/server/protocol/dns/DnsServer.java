@@ -50,7 +50,7 @@ public final class DnsServer implements DnsHandler {
     private final AnswerLimit limit;
     private final LongAdder queries;
     private final BooleanSupplier mayMissInstances;
-    private final BooleanSupplier isDismissing;
+    private final BooleanSupplier hasOldLists;
 
     /** The cached records of a type. */
     private record RecordsKey(int type) {}
@@ -59,7 +59,7 @@ public final class DnsServer implements DnsHandler {
      * @param self the address of this server
      * @param queries counts the queries
      * @param mayMissInstances whether services may exist that this server does not know
-     * @param isDismissing whether all its lists may be wrong
+     * @param hasOldLists whether all its lists may be wrong
      */
     public DnsServer(
             Registry registry,
@@ -67,8 +67,8 @@ public final class DnsServer implements DnsHandler {
             InetAddress self,
             LongAdder queries,
             BooleanSupplier mayMissInstances,
-            BooleanSupplier isDismissing) {
-        this.isDismissing = isDismissing;
+            BooleanSupplier hasOldLists) {
+        this.hasOldLists = hasOldLists;
         this.mayMissInstances = mayMissInstances;
         ServiceIndex services = new ServiceIndex(settings.hiddenNamespaces());
         this.registry = registry;
@@ -138,7 +138,7 @@ public final class DnsServer implements DnsHandler {
             return Rcode.REFUSED;
         }
         DnsNode node = zones.find(query.name(), zone);
-        if (isDismissing.getAsBoolean() || (node == DnsNode.Other.MISSING && mayMissInstances.getAsBoolean())) {
+        if (hasOldLists.getAsBoolean() || (node == DnsNode.Other.MISSING && mayMissInstances.getAsBoolean())) {
             // Resolvers would remember that the name does not exist. Now they ask another server, or use what they
             // have.
             return Rcode.SERVFAIL;

@@ -125,6 +125,7 @@ public final class EurekaProtocol implements Feature {
     private void read(Router router, String path, RequestCall call) {
         router.add("GET", '/' + NAME + path, api, Permission.READ_ANY, exchange -> {
             usages.countRequest(exchange.caller().authenticatedName());
+            startupGrace.checkCaughtUp();
             if (startupGrace.mayMissInstances()) {
                 throw startupGrace.refusal();
             }

@@ -288,6 +288,7 @@ public final class RequestHandlers {
      * while lists may lack instances after a restart; clients keep what they have and ask again.
      */
     private void query(Request request, ServiceName service) {
+        startupGrace.checkCaughtUp();
         if (startupGrace.mayMissInstances()) {
             request.response()
                     .refuse(

@@ -79,8 +79,6 @@ public final class FleetProgram {
         all.put("eureka.client.registry-fetch-interval-seconds", 2);
         all.put("eureka.client.cache-refresh-executor-exponential-back-off-bound", 2);
         all.put("eureka.client.heartbeat-executor-exponential-back-off-bound", 2);
-        // By default, Spring waits 3 minutes for a frozen server.
-        all.put("eureka.client.restclient.timeout.socket-timeout", 5_000);
         all.put("eureka.client.register-with-eureka", words.length > 4);
         all.put("eureka.instance.lease-renewal-interval-in-seconds", 5);
         all.put("eureka.instance.lease-expiration-duration-in-seconds", 30);

@@ -77,6 +77,7 @@ final class ListCalls {
         if (udpPort > 0) {
             boolean unused = access.polled().onPoll(exchange.caller(), subscription(service));
         }
+        startupGrace.checkCaughtUp();
         if (udpPort > 0 && startupGrace.mayMissMostInstances()) {
             throw startupGrace.refusal();
         }
