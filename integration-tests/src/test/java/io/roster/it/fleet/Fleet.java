@@ -26,8 +26,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of all kinds on all members, and the steps that events are made of. A step that misses its expectation reports
- * that to the {@link Oracle} and returns, so that the event still ends its fault. Used by one thread.
+ * Clients of all kinds on all members, and the steps that events are made of. A step that misses its expectation
+ * reports that to the {@link Oracle} and returns, so that the event still ends its fault. Used by one thread.
  */
 final class Fleet {
 
@@ -109,7 +109,8 @@ final class Fleet {
         members.api(0)
                 .call(
                         "Registry/RegisterInstance",
-                        "{service: {name: '%s'}, instance: {ip: '%s', port: %d, ephemeral: false, metadata: {'roster.check': '%s'}}}"
+                        ("{service: {name: '%s'}, instance: {ip: '%s', port: %d, ephemeral: false,"
+                                        + " metadata: {'roster.check': '%s'}}}")
                                 .formatted(Provider.SERVICE, persistent.ip, persistent.port, FAILING_CHECK));
     }
 

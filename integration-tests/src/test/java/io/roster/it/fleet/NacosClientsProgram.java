@@ -70,6 +70,10 @@ final class NacosClientsProgram {
             String[] words = line.split(" ", -1);
             Future<NacosClientsProgram> client =
                     clients.computeIfAbsent(words[1], id -> threads.submit(() -> new NacosClientsProgram(words)));
+            if (clients.size() == 1) {
+                // Nacos loads its plugins for the first client, which fails if another one starts meanwhile.
+                client.get();
+            }
             threads.execute(() -> {
                 try {
                     client.get().execute(words[0]);
