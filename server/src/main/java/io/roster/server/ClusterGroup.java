@@ -112,6 +112,9 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     private int copyingSeconds;
 
+    /** Whether this server has the persistent instances, and knows which of them fail their checks. */
+    private volatile boolean hasFailures;
+
     private ClusterGroup(ServerBase base, MemberSource source) throws IOException {
         this.base = base;
         this.config = base.config();
@@ -167,7 +170,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 node.registry(),
                 base.workers());
         this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
-        this.failures = new SharedFailures(questions, node.registry(), node.activeChecks());
+        this.failures = new SharedFailures(questions, node.registry(), node.activeChecks(), () -> hasFailures);
         Majority.warnIfEven(members.size());
     }
 
@@ -270,7 +273,9 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
             awaitCopies();
         }
         membership.beginClock().join();
+        boolean hasData = hasData();
         failures.fetch().join();
+        hasFailures = hasData;
         if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
             log.warn("the durable data may be stale: this server is still behind the Raft leader");
         }
@@ -310,7 +315,12 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
         base.every(BALANCE_MS, () -> {
-            followRemoval(acceptAll, acceptHealthChecks);
+            if (hasFailures || !hasData()) {
+                followRemoval(acceptAll, acceptHealthChecks);
+            } else {
+                var unused =
+                        failures.fetchLate(base.node().activeChecks().isOn()).thenRun(() -> hasFailures = true);
+            }
             if (isDismissing) {
                 protocols.forEach(Protocol::dismiss);
             } else {
@@ -333,6 +343,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean hasData() {
+        DurableStore durable = base.durable();
+        return durable != null && durable.isOpen() && !durable.isUnused();
     }
 
     private void sendAway(List<Protocol> protocols) throws InterruptedException {

@@ -129,6 +129,7 @@ class ArchitectureTest {
     /** They rename a file or a directory to keep it. To replace a file, use {@code AtomicFiles}. */
     private static final List<String> CLASSES_THAT_SET_FILES_ASIDE = List.of(
             "storage.raft.DurableFiles",
+            "storage.raft.UnusedLog",
             "storage.raft.UpgradeBackup",
             "storage.raft.ratis.LogPreparation",
             "migration.writelog.WriteLog",

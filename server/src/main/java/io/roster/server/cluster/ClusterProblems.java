@@ -31,7 +31,7 @@ record ClusterProblems(Cluster cluster) {
 
     private String reconnect(List<String> lost) {
         String start = "start or reconnect " + String.join(", ", lost);
-        if (2 * lost.size() >= cluster.all().size()) {
+        if (2 * lost.size() >= cluster.all().size() || cluster.readIndex().mayBeStale()) {
             return "there is no quorum: " + start + ". Run roster status at another member first, because the others"
                     + " may still work. Only if most members have lost their data or addresses, use roster recover";
         }

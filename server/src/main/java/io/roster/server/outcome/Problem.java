@@ -44,7 +44,9 @@ public record Problem(Kind kind, String reason, String remedy) {
         QUORUM_LOST("has lost its quorum", "see Recover from lost quorum in the manual"),
         VOTERS("lacks voters", "start or repair the missing members; each votes again when it has caught up"),
         MEMBER_UNREACHABLE("is not connected to all members", "start or reconnect them"),
-        DATA_LOST("has lost its durable data", "stop all servers, and put the directory back or run roster restore");
+        DATA_LOST(
+                "has lost its durable data",
+                "stop all servers, move a new directory durable aside, and put the old one back or run roster restore");
 
         private final String summary;
         private final String remedy;

@@ -67,9 +67,9 @@ final class ClusterMembers implements MemberSource {
     @Override
     public void checkChangeable() throws IOException {
         if (!isFile()) {
-            throw new IOException(
-                    Setting.CLUSTER_MEMBERS.key() + " is " + text
-                            + ", which the server cannot edit. Start all members once, so that the Raft log holds the members, or use file:PATH");
+            throw new IOException(Setting.CLUSTER_MEMBERS.key() + " is " + text
+                    + ", which the server cannot edit. Start all members once, so that the Raft log"
+                    + " holds the members, or use file:PATH");
         }
         Path directory = Path.of(text.substring(FILE.length())).toAbsolutePath().resolveSibling("");
         if (!Files.isWritable(directory)) {

@@ -12,6 +12,7 @@ import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.storage.format.StoredMapper;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Tells a member that starts which persistent instances fail their health checks. Thread: any. */
 public final class SharedFailures {
@@ -19,14 +20,16 @@ public final class SharedFailures {
     private final Registry registry;
     private final Question<FailingInstances, FailingInstances> question;
 
-    public SharedFailures(OtherServers others, Registry registry, ActiveChecks checks) {
+    /** This server answers only while {@code hasData} says that it has the persistent instances. */
+    public SharedFailures(OtherServers others, Registry registry, ActiveChecks checks, BooleanSupplier hasData) {
         this.registry = registry;
         Encoding<FailingInstances> encoding = Encoding.of(FailingInstances.parser());
-        this.question = new Question<>(others, "FailingInstances", encoding, encoding, any -> own(checks));
+        this.question = new Question<>(
+                others, "FailingInstances", encoding, encoding, any -> own(checks, hasData.getAsBoolean()));
     }
 
-    private static CompletableFuture<FailingInstances> own(ActiveChecks checks) {
-        FailingInstances.Builder answer = FailingInstances.newBuilder().setKnown(checks.hasStarted());
+    private static CompletableFuture<FailingInstances> own(ActiveChecks checks, boolean hasData) {
+        FailingInstances.Builder answer = FailingInstances.newBuilder().setKnown(checks.hasStarted() && hasData);
         return checks.persistentFailures().thenApply(failures -> {
             failures.forEach(each -> answer.addResultsBuilder()
                     .setService(StoredMapper.name(each.service()))
@@ -50,6 +53,16 @@ public final class SharedFailures {
                         .forEach(shard ->
                                 shard.loop().execute(() -> shard.failures().replacePersistent(all)));
             }
+        });
+    }
+
+    /** The same for a server that gets its durable data while it runs. Completes when the lists have the failures. */
+    public CompletableFuture<?> fetchLate(boolean areChecksOn) {
+        return fetch().thenCompose(fetched -> {
+            registry.shards()
+                    .forEach(
+                            shard -> shard.loop().execute(() -> shard.failures().restore(areChecksOn)));
+            return registry.whenPublished();
         });
     }
 }

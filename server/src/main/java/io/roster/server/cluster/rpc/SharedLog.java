@@ -74,7 +74,10 @@ public final class SharedLog implements AutoCloseable {
 
     /** A member without a log is current if a quorum has none either: then no change was ever acknowledged. */
     private CompletableFuture<Void> confirmCurrent(DurableStore store) {
-        if (store.isOpen() || store.hasLog() || membership.view().isLogElsewhere()) {
+        if (store.isOpen()
+                || store.hasLog()
+                || store.isCopying()
+                || membership.view().isLogElsewhere()) {
             return store.confirmCurrent();
         }
         return LogStatuses.ask(logMembers, logMembers.others(), this::isQuorum).thenCompose(others -> {
@@ -114,7 +117,7 @@ public final class SharedLog implements AutoCloseable {
         CompletableFuture<Void> asked = store.isOpen()
                 ? CompletableFuture.completedFuture(null)
                 : logMembers.statuses().thenAccept(others -> {
-                    store.onOthers(others, isQuorum(others));
+                    store.onOthers(others, logMembers.size());
                     if (isFirstMeeting(store, others)) {
                         store.openForOthers();
                     }

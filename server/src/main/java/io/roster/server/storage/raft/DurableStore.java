@@ -21,6 +21,7 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.ServerClock;
+import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.Problem;
@@ -45,8 +46,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made visible
- * in the registry, and only then acknowledged. The log is opened when it exists at the start, when the members first meet, or at the first command.
+ * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made
+ * visible in the registry, and only then acknowledged. The log is opened when it exists at the start, when the members
+ * first meet, or at the first command.
  *
  * <pre>
  *   submit -> bytes -> CommandLog (disk) -> decode -> DurableState -> Registry -> the future of submit
@@ -188,8 +190,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     /** Other members have said what they have. */
-    public void onOthers(Map<String, LogStatus> answers, boolean areQuorum) {
-        missing.onOthers(answers, areQuorum);
+    public void onOthers(Map<String, LogStatus> answers, int members) {
+        missing.onOthers(answers, members, earlier.isLost());
         if (answers.values().stream().anyMatch(LogStatus::getHasLog) && !hasFailed()) {
             openForOthers();
         }
@@ -215,9 +217,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return applier.isUnused();
     }
 
-    /** Whether others have durable data, and this server has no copy yet. */
+    /** Whether this server knows of durable data of which it has no copy yet. */
     public boolean isCopying() {
-        return missing.isCopying();
+        return missing.isKnown();
     }
 
     @Override
@@ -257,6 +259,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         lane.every(1_000, waiting::onSecond);
         lane.every(REOPEN_MS, commands::reopenIfFailed);
         lane.every(1_000, this::noteData);
+        lane.every(1_000, () -> earlier.onSecond(missing::isConfirmed));
     }
 
     private void noteData() {
@@ -275,15 +278,17 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public void awaitRestored() throws IOException {
         do {
             try {
-                if (isCopying()) {
+                if (missing.isElsewhere()) {
                     openForOthers();
+                } else if (isCopying()) {
+                    // Opening the log could create a new one.
+                    Threads.sleep(WaitingCommands.RETRY_MS, "waiting for the other members");
+                    continue;
                 }
                 commands.awaitOpen();
             } catch (CommandLog.UnreachableException later) {
                 log.warn(
-                        "{}: {}",
-                        isCopying() ? MissingData.COPYING : "starting without durable data",
-                        later.getMessage());
+                        "{}: {}", isCopying() ? missing.reason() : "starting without durable data", later.getMessage());
             }
         } while (isCopying());
         hasStartedEmpty = configs().revision() == 0;
@@ -291,7 +296,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public boolean hasStartedEmpty() {
-        return hasStartedEmpty;
+        return hasStartedEmpty || earlier.isLost();
     }
 
     /** Whether this server knows that it gets no changes from a leader. */
@@ -307,7 +312,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     public DurableLogView view() {
         DurableLogView view = commands.view();
         if (isCopying()) {
-            return view.with(MissingData.COPYING, 0);
+            return view.with(missing.reason(), 0);
         }
         return view.with(view.problem().isEmpty() ? clusterProblem.get() : view.problem(), waiting.failed());
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -26,12 +27,17 @@ final class EarlierData {
     /** Exists until an operator accepts the loss by deleting it. */
     private static final String LOST = "durable.lost";
 
+    /** A member that is starting may look as if it had data for a moment. */
+    private static final int COPY_SECONDS = 2;
+
     private final Path data;
     private final Path directory;
     private volatile boolean isLost;
 
-    /** Guarded by this. */
+    /** Guarded by this, like the next field. */
     private boolean isNoted;
+
+    private int lackingSeconds;
 
     EarlierData(Path data) {
         this.data = data;
@@ -67,7 +73,9 @@ final class EarlierData {
             if (hadData && (files == null || files.length == 0)) {
                 write(lost, read(seen));
                 write(seen, "");
-            } else if (!logId().isEmpty() && logId().equals(read(lost))) {
+            } else if (Files.exists(directory.resolve(CommandLog.ROLE_FILE))
+                    && !logId().isEmpty()
+                    && logId().equals(read(lost))) {
                 Files.delete(lost);
             }
         } catch (IOException failure) {
@@ -91,6 +99,19 @@ final class EarlierData {
             }
         } catch (IOException failure) {
             log.debug("{} will be written later: {}", SEEN, failure.getMessage());
+        }
+    }
+
+    /** Remembers that others have data of which this server gets no copy, because they may be down at its next start. */
+    synchronized void onSecond(BooleanSupplier isLacking) {
+        lackingSeconds = isLacking.getAsBoolean() ? lackingSeconds + 1 : 0;
+        if (lackingSeconds > COPY_SECONDS && !isLost) {
+            try {
+                write(data.resolve(LOST), "");
+                isLost = true;
+            } catch (IOException failure) {
+                log.debug("{} will be written later: {}", LOST, failure.getMessage());
+            }
         }
     }
 

@@ -2,25 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import com.google.common.collect.Maps;
 import io.roster.proto.cluster.v1.LogStatus;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** Whether a member lacks durable data that others have or may have. Thread: any; writers hold the monitor. */
 final class MissingData {
 
-    static final String COPYING =
+    private static final String COPYING =
             "waiting to replicate the durable data, which needs a quorum of the members that have it";
+    private static final String LOST =
+            "waiting for all members, because the cluster has had durable data that this server lacks";
     private static final String UNKNOWN =
             "waiting for a quorum, because the other members may have durable data that this server lacks";
 
-    /** The members that had users' data when they last answered. */
-    private final Set<String> holders = new HashSet<>();
+    /** The last answer of each member. */
+    private final Map<String, LogStatus> others = new HashMap<>();
 
+    private int size = Integer.MAX_VALUE;
     private boolean hasCopy = true;
-    private boolean hasAskedQuorum;
+    private boolean hasLost;
     private volatile String reason = "";
 
     /** Why this server cannot tell what exists; empty if it can. */
@@ -28,30 +29,55 @@ final class MissingData {
         return reason;
     }
 
-    boolean isCopying() {
+    /** Whether this server knows of data that it lacks. */
+    boolean isKnown() {
+        return isElsewhere() || reason.equals(LOST);
+    }
+
+    boolean isElsewhere() {
         return reason.equals(COPYING);
+    }
+
+    /** Whether that is certain. A member whose log is closed cannot tell whether it is unused. */
+    synchronized boolean isConfirmed() {
+        return !hasCopy && others.values().stream().anyMatch(each -> hasData(each) && each.getTerm() > 0);
     }
 
     synchronized void hasCopy(boolean has) {
         hasCopy = has;
+        if (has) {
+            others.clear();
+        }
         derive();
     }
 
-    synchronized void onOthers(Map<String, LogStatus> answers, boolean areQuorum) {
-        holders.removeAll(answers.keySet());
-        holders.addAll(Maps.filterValues(answers, each -> each.getHasLog() && !each.getUnused())
-                .keySet());
-        hasAskedQuorum |= areQuorum;
+    /**
+     * Takes the answers of one round.
+     *
+     * @param members how many the cluster has
+     * @param isLost whether this server has had data, or has known of it, in an earlier run
+     */
+    synchronized void onOthers(Map<String, LogStatus> answers, int members, boolean isLost) {
+        others.putAll(answers);
+        size = members;
+        hasLost = isLost;
         derive();
     }
 
     private void derive() {
+        int asked = others.size() + 1;
         if (hasCopy) {
             reason = "";
-        } else if (!holders.isEmpty()) {
+        } else if (others.values().stream().anyMatch(MissingData::hasData)) {
             reason = COPYING;
+        } else if (asked < size && (hasLost || others.values().stream().anyMatch(LogStatus::getHadData))) {
+            reason = LOST;
         } else {
-            reason = hasAskedQuorum ? "" : UNKNOWN;
+            reason = asked > size / 2 ? "" : UNKNOWN;
         }
+    }
+
+    private static boolean hasData(LogStatus member) {
+        return member.getHasLog() && !member.getUnused();
     }
 }

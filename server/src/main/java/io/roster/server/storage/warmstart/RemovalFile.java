@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The file {@code registry.removed}: the registrations of the saved state that were removed or replaced since. A loop adds to
- * a copy in memory. After a {@link #flush}, an entry survives the end of the process, though not that of the machine. It is a ring
- * of entries of 16 bytes: a hash of service, instance and client, and the stamp. Thread: any.
+ * The file {@code registry.removed}: the registrations of the saved state that were removed or replaced since. A loop
+ * adds to a copy in memory. After a {@link #flush}, an entry survives the end of the process, though not that of the
+ * machine. It is a ring of entries of 16 bytes: a hash of service, instance and client, and the stamp. Thread: any.
  */
 final class RemovalFile {
 

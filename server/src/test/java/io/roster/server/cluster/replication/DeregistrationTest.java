@@ -208,18 +208,11 @@ class DeregistrationTest {
     @CsvSource({"0, false", "1, false", "1, true"})
     void aNacosClientDeregistersWhatItsEarlierConnectionHasRegistered(int next, boolean isKilled) {
         TestCluster members = new TestCluster(3, new Random(1));
-        StreamClient earlier = members.node(0).providerWithoutSession("earlier");
+        StreamClient earlier = members.node(0).providerWithoutSession("earlier", 60_000);
         earlier.registers("s", "127.0.0.1:80");
         members.node(2).providerWithoutSession("connected").registers("s", "127.0.0.1:81");
         members.pass(2_000);
-        members.node(0)
-                .clients()
-                .gracePeriods()
-                .onStreamReplaced(
-                        earlier.client(),
-                        members.node(0).registry().shards().get(0).loop(),
-                        60_000,
-                        "it moves");
+        earlier.losesStream();
         if (isKilled) {
             members.kill(0);
         }

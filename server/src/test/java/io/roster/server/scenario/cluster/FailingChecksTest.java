@@ -51,6 +51,19 @@ class FailingChecksTest extends Sites {
     }
 
     @Test
+    void anEmptyMemberThatStartsFirstMakesTheOthersForgetNothing() throws IOException {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Site> members = cluster(ports, SETTINGS);
+        registerFailing(members.get(1));
+        members.forEach(each -> eventually(() -> assertThat(health(each)).containsExactly(false, false)));
+        members.forEach(Site::close);
+        Directories.delete(folder.resolve("member-" + ports.get(0)));
+        opened(member(ports.get(0), ports, SETTINGS));
+
+        assertThat(health(opened(member(ports.get(1), ports, SETTINGS)))).containsExactly(false, false);
+    }
+
+    @Test
     void aFailureEndsIfTheServerMayNoLongerCheck() throws IOException {
         Site site = site("one", SETTINGS);
         registerFailing(site);

@@ -66,6 +66,16 @@ class FirstMeetingTest extends LetteredServers {
     }
 
     @Test
+    void aMemberStartsAsAStandaloneServer() throws IOException {
+        stop("ABC");
+
+        try (Site alone = new Site(data('B'), Map.of())) {
+            alone.publish("a", "first");
+            assertThat(alone.problems()).isEmpty();
+        }
+    }
+
+    @Test
     void itIsCreatedAgainAfterMostMembersWereReplaced() {
         stop("ABC");
 

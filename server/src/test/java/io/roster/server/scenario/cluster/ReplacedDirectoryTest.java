@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.fixture.server.Directories;
+import io.roster.server.fixture.server.Site;
+import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,13 @@ class ReplacedDirectoryTest extends LetteredServers {
         eventually(() -> assertThat(site('C').roster("status"))
                 .contains("run roster recover on " + name('C'), name('B') + " has no usable copy")
                 .doesNotContain("check its disk"));
+        eventually(() -> assertThat(data('A').resolve("durable.lost"))
+                .as("what its next run knows")
+                .exists());
+        stop("B");
+        eventually(() -> assertThat(site('C').roster("status"))
+                .contains("use roster recover")
+                .doesNotContain("members remove"));
         recoverOn('C', "ABC");
     }
 
@@ -108,8 +119,36 @@ class ReplacedDirectoryTest extends LetteredServers {
                 .hasMessageNotContaining("empty");
     }
 
+    @Test
+    void membersThatHaveLostTheirDataWaitForTheOneThatIsDown() throws IOException {
+        stop("ABC");
+        Directories.delete(data('A').resolve("durable"));
+        Directories.delete(data('B'));
+        start("B", "ABC");
+
+        var starting = CompletableFuture.runAsync(() -> start("A", "ABC"), Threads.oneEach("start"));
+
+        eventually(() ->
+                assertThat(site('B').problems()).anyMatch(each -> each.reason().contains("has had durable data")));
+        assertThatThrownBy(() -> site('B').history("a")).hasMessageStartingWith("UNAVAILABLE");
+        assertThat(starting).isNotDone();
+        files().recover(data('C'));
+        start("C", "ABC");
+        starting.join();
+        awaitNoProblems("ABC");
+        site('B').awaitContent("a", "first");
+    }
+
+    @Test
+    void aMembersDataNeedsRecoverToRunStandalone() {
+        stop("ABC");
+
+        assertThatThrownBy(() -> new Site(data('B'), Map.of()))
+                .hasMessageContainingAll("belongs to a cluster", "roster recover");
+    }
+
     private void recoverOn(char survivor, String servers) throws IOException {
-        stop(servers);
+        running.values().forEach(Site::close);
         files().recover(data(survivor));
         for (char other : letters(servers).filter(each -> each != survivor).toList()) {
             Directories.delete(data(other).resolve("durable"));

@@ -12,6 +12,8 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.proto.v1.View;
 import io.roster.proto.v1.WatchRequest;
+import io.roster.server.config.ReadIndex;
+import io.roster.server.config.ReturningListeners;
 import io.roster.server.fixture.Eventually;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.server.Directories;
@@ -217,6 +219,10 @@ class ProblemsTest extends Sites {
         }
         try (Site restarted = site("one")) {
             awaitProblem(restarted, "has lost its durable data", series);
+            assertThat(new ReturningListeners(restarted.parts().configs().store, ReadIndex.ALWAYS_CURRENT)
+                            .isAbsenceRemoval())
+                    .as("whether listeners lose their content")
+                    .isFalse();
         }
 
         Directories.copy(aside, log);

@@ -61,14 +61,7 @@ public final class RatisLog implements CommandLog {
 
     private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
 
-    private static final long OPEN_TIMEOUT_MS = 60_000;
     private static final long POLL_MS = 2;
-
-    /**
-     * A leader begins to send a copy of the log within this time, also on a busy machine. A copy that has begun goes on for as
-     * long as the leader sends something.
-     */
-    private static final long COPY_TIMEOUT_MS = 15_000;
 
     /** The next leader must first have all entries. */
     static final long TRANSFER_TIMEOUT_MS = 3_000;
@@ -234,8 +227,9 @@ public final class RatisLog implements CommandLog {
             // The others refuse a copy that returns without the id.
             peers.compare(group);
         }
+        LogStart start = new LogStart(use, peers, group, machine, health, info, this::isUsable);
         if (threads == null) {
-            awaitLeader();
+            start.awaitLeader();
         } else {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
@@ -257,7 +251,7 @@ public final class RatisLog implements CommandLog {
                     disk,
                     callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
-            awaitGroup(canStartAlone);
+            start.awaitGroup(canStartAlone);
             // From now on, only a lost mark is empty.
             TermIndex applied = machine.getLastAppliedTermIndex();
             Objects.requireNonNull(mark).advance(applied.getTerm(), applied.getIndex());
@@ -269,76 +263,6 @@ public final class RatisLog implements CommandLog {
         if (failure != null) {
             throw failure;
         }
-    }
-
-    /** The only member of a group leads it. */
-    private void awaitLeader() throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OPEN_TIMEOUT_MS);
-        while (!info.isLeaderReady()) {
-            IOException failure = machine.failure();
-            if (failure != null) {
-                throw failure;
-            }
-            if (!info.isAlive() || System.nanoTime() > deadline) {
-                throw new IOException(
-                        "the Raft log in " + directory + " could not be opened; the server's log has the error");
-            }
-            Threads.sleep(POLL_MS, "opening the Raft log");
-        }
-    }
-
-    private void awaitGroup(boolean canStartAlone) throws IOException {
-        boolean hadLog = use.hasLog();
-        boolean needsLeader = hadLog && !canStartAlone;
-        if (needsLeader) {
-            log.warn(
-                    "{} or the end of the Raft log is lost; this server starts when there is a quorum",
-                    directory.resolve(CommitMark.FILE));
-        }
-        long timeoutMs = hadLog ? LogPreparation.JOIN_TIMEOUT_MS : COPY_TIMEOUT_MS;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        while (!group.isCaughtUp()) {
-            IOException failure = machine.failure();
-            if (failure != null) {
-                throw failure;
-            }
-            if (peers.isStopping()) {
-                throw new UnreachableException("the server is stopping");
-            }
-            if (group.hasLog()) {
-                use.join();
-            } else {
-                group.askToJoin();
-            }
-            boolean isLate = System.nanoTime() - deadline > 0;
-            if (isLate || !group.isShared() || peers.isUnused()) {
-                peers.compare(group);
-                peers.requireSame();
-            }
-            if (isLate && !isCatchingUp() && !(needsLeader && isUsable())) {
-                if (hadLog) {
-                    log.warn("the durable data may be stale: the members that have it do not form a quorum");
-                    return;
-                }
-                throw new UnreachableException("this server could not join the Raft log of the other members");
-            }
-            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
-        }
-        use.join();
-        // A server that was alone leads its log at once. The others may have another one.
-        while (!group.isShared()) {
-            boolean isComplete = peers.compare(group);
-            peers.requireSame();
-            if (isComplete || System.nanoTime() - deadline > 0) {
-                return;
-            }
-            Threads.sleep(LogPreparation.JOIN_RETRY_MS, "opening the Raft log");
-        }
-    }
-
-    /** Whether a leader sends this server what it misses, however long that takes. */
-    private boolean isCatchingUp() {
-        return machine.failure() == null && info.isAlive() && health.problem().isEmpty();
     }
 
     /** Uses the JDK's timer, because a standalone server has no threads for its group. Ends with the log. */

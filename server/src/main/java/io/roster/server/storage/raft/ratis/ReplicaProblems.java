@@ -58,7 +58,7 @@ record ReplicaProblems(LogPeers peers, LogGroup group, LogHealth health, OtherCo
         return Problem.Kind.QUORUM_LOST.because(
                 "all members respond, but too many voters have lost their data or changed their addresses",
                 "stop all servers, and run roster recover on " + newest + ", which has the newest data. Move the"
-                        + " directory durable of the others aside, and start all servers");
+                        + " directory durable of the others aside, and start them after that one");
     }
 
     private Stream<Problem> misplaced() {
