@@ -22,11 +22,11 @@ groups:
         for: 1m
         annotations:
           summary: "Voters that do not replicate the Raft log: {{ $value }}; /health/ready of {{ $labels.instance }} names them"
-      - alert: RosterRedundancyLost
-        expr: roster_problem{kind=~"voters|replica"} == 1
+      - alert: RosterDegraded
+        expr: roster_problem{kind=~"member-unreachable|stale|disk|voters|replica"} == 1
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} reports that a copy of the Raft log is missing; roster status names the member"
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.kind }}; roster status shows the remedy"
       - alert: RosterRecoveryNeeded
         expr: roster_problem{kind=~"quorum-lost|data-lost"} == 1
         for: 1m
