@@ -15,12 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,7 @@ final class NacosClientsProgram {
             threads.execute(() -> {
                 try {
                     client.get().execute(words[0]);
-                } catch (ExecutionException | InterruptedException | NacosException failure) {
+                } catch (ExecutionException | IllegalAccessException | InterruptedException | NacosException failure) {
                     System.out.println("failed " + String.join(" ", words) + ": " + failure);
                 }
             });
@@ -85,8 +85,13 @@ final class NacosClientsProgram {
         Runtime.getRuntime().halt(0);
     }
 
-    private void execute(String command) throws NacosException {
+    private void execute(String command) throws NacosException, IllegalAccessException, InterruptedException {
         if (command.equals("deregister")) {
+            // Version 1.4 registers again, with any server, if a heartbeat is under way during the deregistration.
+            if (field(naming, "beatReactor.executorService") instanceof ExecutorService heartbeats) {
+                heartbeats.shutdownNow();
+                heartbeats.awaitTermination(1, TimeUnit.MINUTES);
+            }
             naming.deregisterInstance(Provider.SERVICE, own);
             System.out.println("deregistered " + id);
         } else if (command.equals("close")) {
@@ -106,26 +111,26 @@ final class NacosClientsProgram {
         }
     }
 
+    /** Version 1.4 chooses a member for each request. */
     private boolean isAtFirstMember(NamingService client) throws IllegalAccessException {
-        Object part = client;
-        for (String name : List.of(
-                "clientProxy", "grpcClientProxy", "rpcClient", "currentConnection", "serverInfo", "serverPort")) {
-            Optional<Field> field = Stream.<Class<?>>iterate(
-                            part.getClass(), type -> type != Object.class, Class::getSuperclass)
-                    .flatMap(type -> Stream.of(type.getDeclaredFields()))
-                    .filter(each -> each.getName().equals(name))
-                    .findFirst();
-            if (field.isEmpty() && name.equals("clientProxy")) {
-                // Version 1.4 chooses a member for each request.
-                return true;
-            }
-            field.orElseThrow().setAccessible(true);
-            part = field.orElseThrow().get(part);
-            if (part == null) {
-                return false;
-            }
+        Object port = field(client, "clientProxy.grpcClientProxy.rpcClient.currentConnection.serverInfo.serverPort");
+        return field(client, "clientProxy") == null || String.valueOf(port).equals(ports.get(0));
+    }
+
+    /** Follows a path of private fields. Returns null if this version lacks one of them. */
+    private static @Nullable Object field(Object owner, String path) throws IllegalAccessException {
+        String[] names = path.split("\\.", 2);
+        Field field = Stream.<Class<?>>iterate(owner.getClass(), type -> type != Object.class, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .filter(each -> each.getName().equals(names[0]))
+                .findFirst()
+                .orElse(null);
+        if (field == null) {
+            return null;
         }
-        return part.toString().equals(ports.get(0));
+        field.setAccessible(true);
+        Object value = field.get(owner);
+        return value == null || names.length == 1 ? value : field(value, names[1]);
     }
 
     private boolean registerAndSubscribe() {

@@ -63,7 +63,7 @@ final class Oracle {
             };
             if (isWrong) {
                 report(name + (has ? " has " : " lacks ") + provider + ", which is " + state);
-            } else if (had && !has) {
+            } else if (had && !has && state == Provider.State.LEAVING) {
                 dropped.add(provider);
             }
         }
