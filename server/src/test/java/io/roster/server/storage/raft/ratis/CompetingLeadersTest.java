@@ -172,6 +172,14 @@ class CompetingLeadersTest {
             Member fourth = all.get(3);
             Member fifth = all.get(4);
             logs.openAll();
+            // On a busy machine, a server may join as a listener. The stages need five voters.
+            eventually("all servers vote", () -> {
+                all.stream().filter(member -> !member.log().isUsable()).forEach(Member::reopen);
+                return all.stream()
+                        .allMatch(member -> member.log().isUsable()
+                                && member.log().group().isSettled()
+                                && member.log().view().voters().size() == all.size());
+            });
             apply(first, "before", all);
             second.log().transferLead(first.self()).get(60, TimeUnit.SECONDS);
             apply(first, "of the first leader", all);
