@@ -40,14 +40,14 @@ public final class Reconnects {
     }
 
     /**
-     * Whether a client may have moved to a member that this server does not hear. It then removes nothing for silence
+     * Whether a client may have moved to a member that this server cannot reach. It then removes nothing for silence
      * or a lost stream.
      */
     public boolean isInMinority() {
         return isInMinority;
     }
 
-    /** Whether a majority may be running that does not hear this server, and will remove its clients' instances. */
+    /** Whether a majority may be running that cannot reach this server, and will remove its clients' instances. */
     public boolean isIsolated() {
         return isIsolated;
     }

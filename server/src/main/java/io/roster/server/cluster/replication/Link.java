@@ -326,7 +326,7 @@ final class Link {
         return areAwaited && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
     }
 
-    /** Whether the member may still accept connections, although this server has not heard from it lately. */
+    /** Whether the member may still accept connections, although it has sent nothing to this server lately. */
     boolean isSilent() {
         return !isCurrent() && !isDown() && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
     }

@@ -39,7 +39,7 @@ final class Partition {
      * Publishes the result to the {@link Reconnects}.
      *
      * @param size the number of members that count
-     * @param seesMoves whether this server hears a majority
+     * @param seesMoves whether this server has current lists from a majority
      */
     void update(List<Link> links, int size, boolean seesMoves, long nowMs) {
         if (!seesMoves) {

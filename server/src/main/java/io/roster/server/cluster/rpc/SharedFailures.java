@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Tells a member that starts which persistent instances fail their health checks. Thread: any. */
+/** Sends the failed health checks of persistent instances to a member that starts. Thread: any. */
 public final class SharedFailures {
 
     private final Registry registry;

@@ -10,7 +10,7 @@ import io.roster.server.health.heartbeat.InterceptResult;
 /** Skips the checks that another server of the cluster runs. */
 record ResponsibleServerInterceptor(CheckPeers peers) implements HealthCheckInterceptor {
 
-    /** A failure that is not repeated for so many intervals may be over. Only a check of its own tells this server. */
+    /** If no member repeats a failure for this many intervals, this server checks the instance itself. */
     private static final int SPARE_INTERVALS = 3;
 
     @Override

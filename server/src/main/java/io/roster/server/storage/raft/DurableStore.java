@@ -202,7 +202,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return !commands.view().problem().isEmpty();
     }
 
-    /** Sets what tells why the cluster takes no write through this member. */
+    /** Sets the source of the reason why the cluster rejects writes through this member. */
     public void explainWith(Supplier<String> problem) {
         clusterProblem = problem;
     }

@@ -24,7 +24,7 @@ final class MissingData {
     private boolean hasLost;
     private volatile String reason = "";
 
-    /** Why this server cannot tell what exists; empty if it can. */
+    /** Why this server may lack durable data; empty if it lacks none. */
     String reason() {
         return reason;
     }

@@ -347,7 +347,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             session.end(hasLeft ? CloseReason.GRACEFUL : reason);
         }
         parts.endings().onEnd(process, ending(hasLeft));
-        // A client that has found another member closes this stream in order, and this server may not hear that member.
+        // A client that has found another member closes this stream in order, but that member may be unreachable.
         boolean mayHaveMoved = (Objects.equals(toldQuorum, false) || isAskedToLeave.get())
                 && parts.clients().reconnects().isInMinority();
         if (client != null && hasLeft && !mayHaveMoved) {
