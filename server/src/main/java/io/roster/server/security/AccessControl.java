@@ -36,6 +36,8 @@ import io.roster.server.text.Sentence;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -344,6 +346,21 @@ public final class AccessControl implements AutoCloseable {
         } else {
             audit.refused(member, from, "JoinCluster", "the cluster", refusal);
         }
+    }
+
+    /**
+     * Of services that a consumer cannot tell apart, those that it may get: every account that may write one of the
+     * result may write them all. The result keeps the order, can be empty, and holds until {@link #onChange}.
+     */
+    public List<ServiceName> safeSpellings(Collection<ServiceName> spellings) {
+        List<ServiceName> safe = new ArrayList<>(spellings);
+        if (spellings.size() > 1) {
+            users.directory()
+                    .grantees()
+                    .filter(grantee -> !spellings.stream().allMatch(each -> grantee.may(Role.WRITE, each)))
+                    .forEach(grantee -> safe.removeIf(each -> grantee.may(Role.WRITE, each)));
+        }
+        return safe;
     }
 
     /** Tests whether a caller may read a service. Each test uses the present permissions. */

@@ -259,6 +259,13 @@ public final class UserDirectory {
         return subjects.get(subject);
     }
 
+    /** All accounts, and a principal for each rule of an identity provider. */
+    public Stream<Principal> grantees() {
+        return Stream.concat(
+                principals.values().stream(),
+                ruleGrants.entrySet().stream().map(rule -> new Principal(rule.getKey(), rule.getValue())));
+    }
+
     /** All entries, sorted by name. */
     public List<PrincipalView> views() {
         return principals.values().stream()
