@@ -54,6 +54,7 @@ export default {
   HIDDEN_FROM_DNS: '其命名空间对 DNS 隐藏',
   TOO_LONG_FOR_DNS: '其服务名对 DNS 而言过长',
   DNS_NAME: '其服务的 DNS 名称是 {0}',
+  DNS_NAME_SHARED: 'DNS 不返回它，因为 {0} 也是另一个仅大小写不同的服务的名称。请重命名其中一个',
   FACTS_INCOMPLETE: '可能缺少其他服务器掌握的信息：{0}',
   ABSENT: '它既未注册，也未被继承',
   SHADOWED: '它属于父命名空间，而下级命名空间有自己的实例',

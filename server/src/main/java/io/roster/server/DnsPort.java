@@ -5,6 +5,7 @@ package io.roster.server;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.protocol.dns.DnsServer;
 import io.roster.server.protocol.dns.DnsSettings;
+import io.roster.server.security.AccessControl;
 import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 record DnsPort(InetSocketAddress address, DnsServer server) {
 
     /** Null if DNS is off. */
-    static @Nullable DnsPort of(ServerConfig config, RegistryNode node, Members members, BooleanSupplier isDismissing)
+    static @Nullable DnsPort of(
+            ServerConfig config, RegistryNode node, AccessControl access, Members members, BooleanSupplier isDismissing)
             throws IOException {
         DnsSettings settings = config.dns().answers();
         if (settings == null) {
@@ -32,6 +34,7 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
                 new InetSocketAddress(config.bind(), config.dns().port());
         DnsServer server = new DnsServer(
                 node.registry(),
+                access,
                 settings,
                 reachable(address.getAddress()),
                 node.queries().overDns(),

@@ -98,7 +98,7 @@ final class Features {
         if (keys != null) {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
-        this.dns = DnsPort.of(config, base.node(), group.members(), group::isDismissing);
+        this.dns = DnsPort.of(config, base.node(), base.access(), group.members(), group::isDismissing);
         this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems);

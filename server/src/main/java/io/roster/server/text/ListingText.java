@@ -58,6 +58,8 @@ public enum ListingText implements Template {
     HIDDEN_FROM_DNS("its namespace is hidden from DNS"),
     TOO_LONG_FOR_DNS("the name of its service is too long for DNS"),
     DNS_NAME("the DNS name of its service is {0}"),
+    DNS_NAME_SHARED(
+            "DNS leaves it out, because {0} is also the name of a service that differs only in case. Rename one of them"),
     FACTS_INCOMPLETE("information from other servers may be missing: {0}"),
     ABSENT("it is neither registered nor inherited"),
     SHADOWED("it belongs to a parent namespace, and a namespace below that one has its own instances"),

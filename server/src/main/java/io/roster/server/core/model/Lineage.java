@@ -30,7 +30,7 @@ public final class Lineage {
     private static final int MAX_NAMED = 20;
 
     private final Map<String, String> parents = new TreeMap<>();
-    private final Map<String, String> ids = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, List<String>> ids = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, List<String>> descendants = new HashMap<>();
 
     public Lineage(Collection<Namespace> namespaces) {
@@ -38,7 +38,7 @@ public final class Lineage {
                 .filter(each -> !each.parent().isEmpty())
                 .forEach(each -> parents.put(each.id(), each.parent()));
         for (String id : parents.keySet()) {
-            ids.putIfAbsent(id, id);
+            ids.computeIfAbsent(id, first -> new ArrayList<>()).add(id);
             withAncestors(id).stream()
                     .skip(1)
                     .forEach(ancestor -> descendants
@@ -52,9 +52,9 @@ public final class Lineage {
         return parents.isEmpty();
     }
 
-    /** The id of the child that a text names without regard to upper and lower case; else the text. */
-    public String spelled(String text) {
-        return parents.isEmpty() ? text : ids.getOrDefault(text, text);
+    /** The sorted ids of the children that a text names without regard to case. The list must not be changed. */
+    public List<String> spellings(String text) {
+        return ids.getOrDefault(text, List.of());
     }
 
     public @Nullable String parentOf(String namespace) {

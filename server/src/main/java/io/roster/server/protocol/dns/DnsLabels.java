@@ -28,7 +28,7 @@ final class DnsLabels {
         StringBuilder label = new StringBuilder(bytes.length);
         for (int i = 0; i < bytes.length; i++) {
             boolean isPlainHyphen = bytes[i] == '-' && (i + 1 == bytes.length || bytes[i + 1] != '-');
-            if (isPlainHyphen || isPlain(bytes[i])) {
+            if (isPlainHyphen || (isPlain(bytes[i]) && !(i == 0 && isProtocol(text)))) {
                 label.append((char) bytes[i]);
             } else {
                 label.append(ESCAPE)
@@ -37,6 +37,11 @@ final class DnsLabels {
             }
         }
         return label.toString();
+    }
+
+    /** Whether a label marks the form of RFC 2782. As a part of a service's name, it gets its underscore escaped. */
+    static boolean isProtocol(String label) {
+        return label.equalsIgnoreCase("_tcp") || label.equalsIgnoreCase("_udp");
     }
 
     private static boolean isPlain(byte letter) {

@@ -8,6 +8,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
+import io.roster.server.security.AccessControl;
 import io.roster.server.text.ListingText;
 import io.roster.server.text.Sentence;
 import io.roster.server.transport.dns.DnsHandler;
@@ -45,6 +46,7 @@ public final class DnsServer implements DnsHandler {
 
     private final Registry registry;
     private final DnsSettings settings;
+    private final ServiceIndex services;
     private final DnsZones zones;
     private final ServiceRecords records;
     private final AnswerLimit limit;
@@ -63,6 +65,7 @@ public final class DnsServer implements DnsHandler {
      */
     public DnsServer(
             Registry registry,
+            AccessControl access,
             DnsSettings settings,
             InetAddress self,
             LongAdder queries,
@@ -70,7 +73,7 @@ public final class DnsServer implements DnsHandler {
             BooleanSupplier hasOldLists) {
         this.hasOldLists = hasOldLists;
         this.mayMissInstances = mayMissInstances;
-        ServiceIndex services = new ServiceIndex(settings.hiddenNamespaces());
+        this.services = new ServiceIndex(settings.hiddenNamespaces(), access);
         this.registry = registry;
         this.settings = settings;
         this.zones = new DnsZones(settings.zone(), services, self);
@@ -91,8 +94,10 @@ public final class DnsServer implements DnsHandler {
         String name = zones.nameOf(service);
         if (settings.hiddenNamespaces().contains(service.namespace())) {
             return ListingText.HIDDEN_FROM_DNS.of();
+        } else if (name == null) {
+            return ListingText.TOO_LONG_FOR_DNS.of();
         }
-        return name == null ? ListingText.TOO_LONG_FOR_DNS.of() : ListingText.DNS_NAME.of(name);
+        return services.isDisplaced(service) ? ListingText.DNS_NAME_SHARED.of(name) : ListingText.DNS_NAME.of(name);
     }
 
     @Override

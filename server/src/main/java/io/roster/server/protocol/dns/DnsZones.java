@@ -119,16 +119,24 @@ final class DnsZones {
         }
         List<String> rest = labels.subList(0, last);
         return switch (labels.get(last)) {
-            case SERVICES -> rest.isEmpty() ? DnsNode.Other.EMPTY : service(rest);
+            case SERVICES -> rest.isEmpty() ? DnsNode.Other.EMPTY : service(rest, protocolIn(name, last));
             case ADDRESSES -> rest.isEmpty() ? DnsNode.Other.EMPTY : address(rest);
             case SERVER -> rest.isEmpty() ? new DnsNode.Address(self) : DnsNode.Other.MISSING;
             default -> DnsNode.Other.MISSING;
         };
     }
 
-    private DnsNode service(List<String> labels) {
+    /** The position of the last protocol label before {@code end}, or -1. An escaped one does not count. */
+    private static int protocolIn(Name name, int end) {
+        int at = end - 1;
+        while (at >= 0 && !DnsLabels.isProtocol(name.getLabelString(at))) {
+            at--;
+        }
+        return at;
+    }
+
+    private DnsNode service(List<String> labels, int protocol) {
         int size = labels.size();
-        int protocol = Math.max(labels.indexOf("_tcp"), labels.indexOf("_udp"));
         if (protocol == 0) {
             return size == 1 ? DnsNode.Other.EMPTY : below(labels.subList(1, size));
         }

@@ -6,6 +6,8 @@ import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceNamesListener;
+import io.roster.server.security.AccessControl;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -18,13 +20,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds existing services by their names without regard to upper and lower case. If several services differ only in this,
- * the first one in alphabetical order is found. Thread: any.
+ * Finds existing services by their names without regard to upper and lower case. If several services differ only in
+ * this, the first of the {@linkplain AccessControl#safeSpellings safe ones} in alphabetical order is found. Thread: any.
  */
 final class ServiceIndex implements ServiceNamesListener {
 
     /** Ends each part of a key. No name of a service contains it. */
     private static final char END = '\n';
+
+    /** Each query compares the grants of all matches, so a name with more of them finds no service. */
+    private static final int MAX_MATCHES = 8;
 
     private static final ServiceName FIRST = new ServiceName("", "", "");
 
@@ -35,16 +40,21 @@ final class ServiceIndex implements ServiceNamesListener {
      */
     private record Entry(String key, ServiceName service) {}
 
+    /** A service as its consumers name it, and the namespace in which it is registered. */
+    private record Match(ServiceName service, String origin) {}
+
     private final NavigableSet<Entry> entries =
             new ConcurrentSkipListSet<>(Comparator.comparing(Entry::key).thenComparing(Entry::service));
 
     private final Set<String> hiddenNamespaces;
+    private final AccessControl access;
     private volatile Supplier<Lineage> lineage = () -> Lineage.NONE;
 
     /**
      * @param hiddenNamespaces their services are not found
      */
-    ServiceIndex(Set<String> hiddenNamespaces) {
+    ServiceIndex(Set<String> hiddenNamespaces, AccessControl access) {
+        this.access = access;
         this.hiddenNamespaces = hiddenNamespaces;
     }
 
@@ -95,16 +105,75 @@ final class ServiceIndex implements ServiceNamesListener {
     /** The service with this name, also an inherited one, or null. */
     @Nullable
     ServiceName find(String namespace, String group, String name) {
-        return nearest(namespace, each -> {
-            String key = key(each, group, name);
-            Entry found = entries.ceiling(new Entry(key, FIRST));
-            return found != null && found.key().equals(key) ? found.service() : null;
+        List<Match> all = matches(namespace, group, name);
+        if (all.size() > MAX_MATCHES) {
+            return null;
+        }
+        for (Match match : all) {
+            if (all.size() == 1 || isSafe(match.service(), all)) {
+                return match.service();
+            }
+        }
+        return null;
+    }
+
+    /** Whether another spelling keeps a service from being found. */
+    boolean isDisplaced(ServiceName service) {
+        return !service.equals(find(service.namespace(), service.group(), service.name()))
+                && !matches(service.namespace(), service.group(), service.name())
+                        .isEmpty();
+    }
+
+    /** The services that a name can mean, the inherited ones last. */
+    private List<Match> matches(String namespace, String group, String name) {
+        List<Match> all = new ArrayList<>();
+        withKey(key(namespace, group, name)).forEach(own -> all.add(new Match(own, own.namespace())));
+        Lineage present = lineage.get();
+        for (String child : present.spellings(namespace)) {
+            if (!hiddenNamespaces.contains(child)) {
+                present.withAncestors(child).stream()
+                        .skip(1)
+                        .forEach(ancestor -> all.addAll(inherited(new ServiceName(child, group, name), ancestor)));
+            }
+        }
+        return all;
+    }
+
+    private List<Match> inherited(ServiceName wanted, String ancestor) {
+        List<ServiceName> found = withKey(key(ancestor, wanted.group(), wanted.name()));
+        // A list that was cut must stay too long, because it may lack a service of the ancestor.
+        return found.stream()
+                .filter(each -> found.size() > MAX_MATCHES || each.namespace().equals(ancestor))
+                .map(each -> new Match(each.in(wanted.namespace()), ancestor))
+                .toList();
+    }
+
+    private List<ServiceName> withKey(String key) {
+        List<ServiceName> found = new ArrayList<>();
+        for (Entry entry : entries.tailSet(new Entry(key, FIRST))) {
+            if (!entry.key().equals(key) || found.size() > MAX_MATCHES) {
+                break;
+            }
+            found.add(entry.service());
+        }
+        return found;
+    }
+
+    /** The grants count in each namespace from which the service can get instances. */
+    private boolean isSafe(ServiceName service, List<Match> all) {
+        return all.stream().filter(match -> match.service().equals(service)).allMatch(match -> {
+            List<ServiceName> spellings = all.stream()
+                    .map(Match::service)
+                    .map(each -> each.namespace().equals(service.namespace()) ? each.in(match.origin()) : each)
+                    .distinct()
+                    .toList();
+            return access.safeSpellings(spellings).contains(service.in(match.origin()));
         });
     }
 
     private @Nullable ServiceName nearest(String namespace, Function<String, @Nullable ServiceName> lookup) {
         Lineage present = lineage.get();
-        String id = present.spelled(namespace);
+        String id = present.spellings(namespace).stream().findFirst().orElse(namespace);
         return hiddenNamespaces.contains(id) ? lookup.apply(namespace) : present.nearest(id, lookup);
     }
 

@@ -11,6 +11,7 @@ import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;
+import io.roster.server.security.AccessControl;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,7 @@ final class DnsFixture {
 
     private final TestNode node = TestNode.withOneLoop();
     private final StreamClient provider = node.provider("provider");
+    private AccessControl access = AccessControl.off();
     private DnsServer server = server(0, false, 1_232);
 
     boolean mayMissInstances;
@@ -42,6 +44,11 @@ final class DnsFixture {
         server = server(answersPerSecond, hasMetadata, 1_232);
     }
 
+    void useGrantsOf(AccessControl control) {
+        access = control;
+        server = server(0, false, 1_232);
+    }
+
     void allowDatagramsOf(int bytes) {
         server = server(0, false, bytes);
     }
@@ -49,6 +56,7 @@ final class DnsFixture {
     private DnsServer server(int answersPerSecond, boolean hasMetadata, int maxUdpBytes) {
         return new DnsServer(
                 node.registry(),
+                access,
                 new DnsSettings(
                         "roster",
                         5,

@@ -9,6 +9,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.property.Property;
+import io.roster.server.security.AccessControl;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,7 @@ class DnsFuzzTest {
 
     private final DnsServer server = new DnsServer(
             TestNode.withOneLoop().registry(),
+            AccessControl.off(),
             new DnsSettings(
                     "roster",
                     5,
@@ -86,7 +88,7 @@ class DnsFuzzTest {
             String name = values.text(CHARACTERS, 1, 30);
             String group = values.text(CHARACTERS, 1, 30);
             ServiceName service = new ServiceName("Shop", group, name);
-            ServiceIndex index = new ServiceIndex(Set.of());
+            ServiceIndex index = new ServiceIndex(Set.of(), AccessControl.off());
             index.onListed(service);
             DnsZones zones = new DnsZones("roster", index, CLIENT);
             String text = zones.nameOf(service);
