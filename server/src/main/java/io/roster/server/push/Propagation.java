@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /** Finds out whether the subscribers of this server have a change of a list. Thread: any. */
 public final class Propagation {
@@ -35,7 +34,7 @@ public final class Propagation {
     private final EventLoop loop;
     private final AtomicInteger waits = new AtomicInteger();
 
-    private final List<Function<ServiceSnapshot, String>> pollers = new CopyOnWriteArrayList<>();
+    private final List<Function<ServiceSnapshot, PollingDelay>> pollers = new CopyOnWriteArrayList<>();
 
     public Propagation(Registry registry, Fanouts fanouts) {
         this.registry = registry;
@@ -43,13 +42,15 @@ public final class Propagation {
         this.loop = fanouts.all().get(0).loop();
     }
 
-    /**
-     * Adds a protocol whose clients poll, so that {@link #await} reports no confirmation while they may lack a list.
-     *
-     * @param problem says why they may lack a list, and for how long; empty once they should have it
-     */
-    public void addPollers(Function<ServiceSnapshot, String> problem) {
-        pollers.add(problem);
+    /** Adds a protocol whose clients poll, and so cannot confirm a list. */
+    public void addPollers(Function<ServiceSnapshot, PollingDelay> delay) {
+        pollers.add(delay);
+    }
+
+    /** How long clients that poll may lack the present list. {@link #await} does not wait for them. */
+    public PollingDelay pollingDelay(ServiceName service) {
+        ServiceSnapshot list = registry.snapshot(service);
+        return pollers.stream().map(each -> each.apply(list)).reduce(PollingDelay.NONE, PollingDelay::max);
     }
 
     /**
@@ -64,14 +65,7 @@ public final class Propagation {
             throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, ErrorText.TRY_LATER.of());
         }
         return awaitUnlimited(service, revision, timeoutMs, /* skipsSilent= */ false)
-                .whenComplete((done, failure) -> waits.decrementAndGet())
-                .thenApply(report -> withPollers(report, registry.snapshot(service)));
-    }
-
-    private SubscriberReport withPollers(SubscriberReport report, ServiceSnapshot list) {
-        return SubscriberReport.sum(Stream.concat(
-                        Stream.of(report), pollers.stream().map(each -> SubscriberReport.unknown(each.apply(list))))
-                .toList());
+                .whenComplete((done, failure) -> waits.decrementAndGet());
     }
 
     /**

@@ -35,6 +35,7 @@ import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,7 +86,15 @@ public final class DrainCalls {
     private final Lane queryLane;
 
     /** The services with selected instances, and the names that are almost selected. */
-    private record Found(List<Forecast> services, List<String> similar) {}
+    private record Found(List<Forecast> services, List<String> similar) {
+
+        int drainedBy(Selection selection) {
+            return (int) services.stream()
+                    .flatMap(each -> each.selected().stream())
+                    .filter(each -> selection.isAmong(each.drains()))
+                    .count();
+        }
+    }
 
     public DrainCalls(
             AccessControl access,
@@ -116,6 +125,7 @@ public final class DrainCalls {
             Selection selection = Selection.of(access, decoder, caller, request.getSelector(), "Rehearse");
             Found found = find(selection);
             return DrainEffects.sum(selection, impact.of(found.services()).values())
+                    .setAlreadyDrained(found.drainedBy(selection))
                     .addAllSimilar(found.similar())
                     .setMigrating(isMigrating(found.services()))
                     .build();
@@ -241,15 +251,12 @@ public final class DrainCalls {
         reports.forEach((service, report) -> Objects.requireNonNull(effects.get(service))
                 .setBehind(report.getBehind())
                 .setProblem(report.getProblem()));
-        long alreadyDrained = found.services().stream()
-                .flatMap(each -> each.selected().stream())
-                .filter(each -> selection.isAmong(each.drains()))
-                .count();
         return DrainEffects.sum(selection, effects.values())
                 .addAllSimilar(found.similar())
                 .setMigrating(isMigrating(found.services()))
                 .setDetails(Selection.details(selection.drain()))
-                .setAlreadyDrained((int) alreadyDrained)
+                .setAlreadyDrained(found.drainedBy(selection))
+                .setPollingMs(pollingMs(reports.values()))
                 .addAllLostMembers(reports.values().stream()
                         .flatMap(each -> each.getLostMembersList().stream())
                         .distinct()
@@ -259,6 +266,12 @@ public final class DrainCalls {
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))
                 .build();
+    }
+
+    private static long pollingMs(Collection<Propagation> reports) {
+        return reports.stream().allMatch(each -> each.getComplete() || each.getPollingMs() > 0)
+                ? reports.stream().mapToLong(Propagation::getPollingMs).max().orElse(0)
+                : 0;
     }
 
     /** The log rejects a drain if another has started since its check. It is then checked again. */

@@ -13,6 +13,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.push.PollingDelay;
 import io.roster.server.push.SubscriberReport;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Caller;
@@ -92,6 +93,8 @@ public final class PropagationCalls {
     }
 
     private CompletableFuture<Propagation> await(ServiceName service, long revision, long timeoutMs) {
+        // Another member may serve the old list during the wait, so that time does not count for clients that poll.
+        PollingDelay atStart = propagation.pollingDelay(service);
         return propagation
                 .await(service, revision, timeoutMs)
                 .thenCombine(
@@ -103,11 +106,14 @@ public final class PropagationCalls {
                                     : SubscriberReport.unknown("revision " + revision
                                             + " has not been published; the latest is " + published);
                             return message(
-                                    registry.snapshot(service), SubscriberReport.sum(List.of(missing, own, others)));
+                                    registry.snapshot(service),
+                                    SubscriberReport.sum(List.of(missing, own, others)),
+                                    atStart.max(propagation.pollingDelay(service)));
                         });
     }
 
-    private static Propagation message(ServiceSnapshot current, SubscriberReport report) {
+    private static Propagation message(ServiceSnapshot current, SubscriberReport pushed, PollingDelay polling) {
+        SubscriberReport report = SubscriberReport.sum(List.of(pushed, SubscriberReport.unknown(polling.problem())));
         Propagation.Builder message = Propagation.newBuilder()
                 .setService(NativeEncoder.ref(current.service()))
                 .setEpoch(current.epoch())
@@ -115,6 +121,7 @@ public final class PropagationCalls {
                 .setPublishedAtMs(current.publishedAtMs())
                 .setComplete(report.isComplete())
                 .setProblem(report.problem())
+                .setPollingMs(pushed.isComplete() ? polling.leftMs() : 0)
                 .addAllLostMembers(report.lostMembers())
                 .setSubscribers(report.subscribers())
                 .setBehind(report.behind());

@@ -75,7 +75,9 @@ final class DrainCommands {
                 paramLabel = "SECONDS",
                 converter = DurationOptions.Seconds.class,
                 defaultValue = "10",
-                description = "How many seconds to wait for subscribers, 1 to 30. Default: 10.")
+                description =
+                        "How many seconds to wait for consumers. Subscribers get at most 30 of them. Use 90 to wait "
+                                + "for Eureka clients, which poll. Default: 10.")
         private int timeoutS;
 
         @Override
@@ -93,14 +95,16 @@ final class DrainCommands {
             if (isDryRun) {
                 invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
                 dryRun(server, selector, out);
-            } else if (!(isSelecting() ? drainAll(server, selector, out) : drainOne(server, selector, out))) {
-                throw new CommandException(
-                        "the drain is in effect, but not all subscribers have confirmed the new list yet. Repeat the command to wait again");
+                return;
+            }
+            DrainWait wait = new DrainWait(server, selector, invocation, timeoutS * 1_000L);
+            if (!(isSelecting() ? drainAll(server, selector, wait, out) : drainOne(server, selector, wait, out))) {
+                throw wait.unconfirmed();
             }
         }
 
-        private boolean drainAll(Connection server, InstanceSelector selector, PrintWriter out) {
-            DrainEffect effect = send(
+        private boolean drainAll(Connection server, InstanceSelector selector, DrainWait wait, PrintWriter out) {
+            DrainEffect effect = wait.finish(send(
                     selector,
                     () -> server.drains()
                             .drain(DrainAllRequest.newBuilder()
@@ -108,8 +112,8 @@ final class DrainCommands {
                                     .setForce(isForced)
                                     .setHold(isHeld)
                                     .setReason(reason)
-                                    .setTimeoutMs(timeoutS * 1_000L)
-                                    .build()));
+                                    .setTimeoutMs(wait.serverTimeoutMs())
+                                    .build())));
             print(effect, out);
             checkDetails(effect.hasDetails());
             PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
@@ -127,7 +131,7 @@ final class DrainCommands {
             return effect.getComplete();
         }
 
-        private boolean drainOne(Connection server, InstanceSelector selector, PrintWriter out) {
+        private boolean drainOne(Connection server, InstanceSelector selector, DrainWait wait, PrintWriter out) {
             invocation.warnOfIgnored("for one instance: it is drained even if it is the last", "--force");
             ServiceRef ref = selector.getInstance().getService();
             String callers = isJson() ? "" : DiagnosisCommands.callersOf(server, ref);
@@ -135,15 +139,15 @@ final class DrainCommands {
                 out.println(Table.printable("Consumers: " + callers));
                 out.flush();
             }
-            DrainResponse drained = server.operator()
+            DrainResponse drained = wait.finish(server.operator()
                     .drain(DrainRequest.newBuilder()
                             .setService(ref)
                             .setInstance(selector.getInstance().getKey())
                             .setHold(isHeld)
                             .setReason(reason)
                             .setKeepListed(isKeptListed)
-                            .setTimeoutMs(timeoutS * 1_000L)
-                            .build());
+                            .setTimeoutMs(wait.serverTimeoutMs())
+                            .build()));
             // Beside an older server, the drain is an override.
             boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
             checkDetails(isDrain);

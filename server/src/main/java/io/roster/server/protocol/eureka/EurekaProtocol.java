@@ -9,8 +9,6 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ReadIndex;
-import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
@@ -35,18 +33,13 @@ public final class EurekaProtocol implements Feature {
     private static final String ID = "{id}";
     static final List<String> PATH_PARAMETERS = List.of(APP, ID);
 
-    /** By default, a client polls every 30 s, and Spring Cloud's load balancer keeps the result for another 35 s. */
-    private static final long OLD_LIST_MS = 65_000;
-
     /** By default, a client learns at its next heartbeat, within 30 s, that it must register again. */
     private static final long RETURN_MS = 35_000;
 
-    private final Registry registry;
     private final AccessControl access;
     private final PrincipalUsages usages;
     private final StartupGrace startupGrace;
     private final ReadIndex readIndex;
-    private final String namespace;
     private final Catalogs catalogs;
     private final LookupCalls lookups;
     private final LeaseCalls leases;
@@ -63,19 +56,18 @@ public final class EurekaProtocol implements Feature {
             Deregistrations deregistrations,
             QueryCounts queries,
             Workers workers) {
-        this.registry = commands.registry();
+        Registry registry = commands.registry();
         this.access = commands.access();
         this.usages = clients.usages();
         this.startupGrace = startupGrace;
         this.readIndex = readIndex;
-        this.namespace = namespace;
         this.catalogs = new Catalogs(registry, namespace, workers);
         var registrations = new EurekaRegistrations(commands, clients, catalogs);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
         this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
         this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations, clients.reconnects());
         this.edits = new EditCalls(registry, access, registrations);
-        propagation.addPollers(this::whyUnconfirmed);
+        propagation.addPollers(new PollingClients(registry, namespace)::delayOf);
         startupGrace.awaitLateClients(RETURN_MS);
     }
 
@@ -155,23 +147,5 @@ public final class EurekaProtocol implements Feature {
 
     private static String id(Exchange exchange) {
         return exchange.parameters().required(ID);
-    }
-
-    /**
-     * This does not depend on the polls that this member has seen: the clients may all use another one, or one that has just
-     * crashed.
-     */
-    private String whyUnconfirmed(ServiceSnapshot list) {
-        long leftMs =
-                list.validFromMs() + OLD_LIST_MS - registry.clock().rising().nowMs();
-        boolean isListed = list.service().group().equals(ServiceName.DEFAULT_GROUP)
-                && registry.inheritance()
-                        .lineage()
-                        .withAncestors(namespace)
-                        .contains(list.service().namespace());
-        return isListed && leftMs > 0
-                ? "Eureka clients poll, so they cannot confirm the change. With their default intervals, they may use the old list for another "
-                        + (leftMs + 999) / 1_000 + " s"
-                : "";
     }
 }

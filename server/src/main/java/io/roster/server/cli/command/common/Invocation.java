@@ -78,8 +78,13 @@ public final class Invocation {
 
     /** Prints a line on standard error at once: the command may run for long. */
     public void warn(String text) {
+        progress("roster: warning: " + text);
+    }
+
+    /** The same for a line that is no warning. */
+    public void progress(String text) {
         PrintWriter err = parser().getErr();
-        err.println("roster: warning: " + Table.printable(text));
+        err.println(Table.printable(text));
         err.flush();
     }
 
