@@ -25,8 +25,9 @@ public final class LoginRevoker {
 
     /** What to tell the person who has changed a password. */
     public static String afterPasswordChange(String user) {
-        return "Open streams of " + user + " continue, but get no new secrets until they log in again. If the old"
-                + " password has leaked, end them with: roster user revoke " + user;
+        return "Open streams of " + user + " continue, but get no new secrets until they log in again. Clients that"
+                + " send the old password with each request, such as Eureka clients, are rejected and lose their instances."
+                + " If the old password has leaked, end the streams with: roster user revoke " + user;
     }
 
     /**

@@ -197,6 +197,7 @@ class RevokeLoginsTest extends Sites {
         assertThat(site.operator().setUser(bob.setPassword("first").build()).getNotice())
                 .isEmpty();
         assertThat(site.operator().setUser(bob.setPassword("second").build()).getNotice())
+                .contains("Eureka clients", "lose their instances")
                 .endsWith("roster user revoke bob");
         assertThat(site.operator().setUser(bob.clearPassword().build()).getNotice())
                 .isEmpty();
