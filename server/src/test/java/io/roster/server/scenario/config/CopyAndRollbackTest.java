@@ -89,6 +89,18 @@ class CopyAndRollbackTest {
     }
 
     @Test
+    void aCopyCanHaveAnotherName() {
+        publish(version("staging", "pool: 5\n").setType("yaml"));
+        String copy = "config copy NAME -n staging --to-name ";
+
+        assertThat(run(0, copy + "new-NAME")).doesNotContain("warning");
+        assertThat(site.content("staging/new-" + name)).isEqualTo("pool: 5\n");
+        assertThat(run(3, copy + "NAME.json --dry-run")).contains("keeps the type yaml");
+        publish(version("staging", "c2VjcmV0").setEncryptedDataKey("key"));
+        assertThat(run(3, copy + "plain-NAME --dry-run")).contains("cipher- prefix");
+    }
+
+    @Test
     void aDifferentTargetIsShownAndReplacedOnlyOnRequest() {
         publish(version("staging", "pool: 5\n"));
         long seen = publish(version("prod", "pool: 2\n").setDescription("Live"));

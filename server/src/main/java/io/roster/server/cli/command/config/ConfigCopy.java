@@ -90,7 +90,23 @@ record ConfigCopy(ConfigVersions source, Configuration copied, ConfigVersions ta
         if (SealedValues.occurIn(replaced.getContent()) && !SealedValues.occurIn(copied.getContent())) {
             warnings.add("the target has sealed values, and the source has none");
         }
+        if (!source.key().getDataId().equals(target.key().getDataId())) {
+            warnOfName(warnings);
+        }
         return warnings;
+    }
+
+    /** Applications choose the parser by the name, and Nacos clients also the decryption. */
+    private void warnOfName(List<String> warnings) {
+        String implied = ConfigRules.typeOf(target.key().getDataId());
+        String type = ConfigRules.usualType(copied.getType());
+        if (implied != null && !implied.equals(type) && !type.equals(ConfigAttributes.DEFAULT_TYPE)) {
+            warnings.add("the copy keeps the type " + type + ", but applications read its name as " + implied);
+        }
+        if (!copied.getEncryptedDataKey().isEmpty()) {
+            warnings.add(
+                    "the source is encrypted; Nacos clients decrypt the copy only if its name has the same cipher- prefix");
+        }
     }
 
     /** The server rejects such a value too, but cannot say what to do about a copy. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code config copy}. It is a read and a conditional publish, so the server needs no call for it. */
-@Command(description = "Copies a configuration to another namespace or group, with its type and description.")
+@Command(description = "Copies a configuration to another namespace, group or name, with its type and description.")
 public final class ConfigCopyCommand extends SingleConfigCommand {
 
     @Option(names = "--to", paramLabel = "NAMESPACE", description = "The target namespace. Default: that of -n.")
@@ -24,6 +24,12 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
 
     @Option(names = "--to-group", paramLabel = "NAME", description = "The target group. Default: that of -g.")
     private String toGroup = "";
+
+    @Option(
+            names = "--to-name",
+            paramLabel = "NAME",
+            description = "The name of the copy. Default: that of the source.")
+    private String toName = "";
 
     @Option(
             names = "--dry-run",
@@ -93,10 +99,11 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
         ConfigKey target = key().toBuilder()
                 .setNamespace(toNamespace.isEmpty() ? key().getNamespace() : toNamespace)
                 .setGroup(toGroup.isEmpty() ? key().getGroup() : toGroup)
+                .setDataId(toName.isEmpty() ? key().getDataId() : toName)
                 .build();
         if (ConfigCopy.path(target).equals(ConfigCopy.path(key()))) {
-            throw invocation.wrong("the source and the target are the same. Name another namespace with --to, or"
-                    + " another group with --to-group");
+            throw invocation.wrong("the source and the target are the same. Name another namespace with --to,"
+                    + " another group with --to-group, or another name with --to-name");
         }
         return target;
     }
