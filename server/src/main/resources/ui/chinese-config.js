@@ -6,6 +6,7 @@ export default {
   AT_LINE: '第 {0} 行第 {1} 列：{2}',
   NOT_VALID_AS: '内容不是有效的 {0}：{1}',
   TOO_COSTLY_TO_CHECK: '未检查语法，因为{0}',
+  PARSER_FAILED: '未检查语法，因为 {0} 解析器无法读取此内容',
   UNKNOWN_TYPE: '未知类型 {0}{1}',
   UNKNOWN_NAMESPACE: '未知命名空间 {0}{1}；发布时会创建它',
   CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',

@@ -101,6 +101,13 @@ public final class Work {
         });
     }
 
+    /** Code that catches every failure of a parser calls this first, so that the budget still ends the work. */
+    public static void rethrowIfTooCostly(RuntimeException failure) {
+        if (failure instanceof TooCostlyException) {
+            throw failure;
+        }
+    }
+
     /** Ends this thread's work if it has exceeded the budget. It takes some nanoseconds. */
     public static void check() {
         checkRoomFor(0);

@@ -125,16 +125,25 @@ public final class ConfigCheck {
         }
         String type = syntax();
         return Work.runOr(
-                () -> {
-                    Sentence problem = ConfigSyntax.problem(type, content, warnings::add);
-                    return problem == null
-                            ? new Result(attributes(), type, Sentence.EMPTY, warnings)
-                            : failed(type, problem, ConfigText.NOT_VALID_AS.of(type, problem), warnings);
-                },
-                cause -> {
-                    Sentence problem = ConfigText.TOO_COSTLY_TO_CHECK.of(cause);
-                    return failed("", problem, problem, warnings);
-                });
+                () -> parse(type, warnings), cause -> notChecked(ConfigText.TOO_COSTLY_TO_CHECK.of(cause), warnings));
+    }
+
+    private Result parse(String type, List<Sentence> warnings) {
+        Sentence problem;
+        try {
+            problem = ConfigSyntax.problem(type, content, warnings::add);
+        } catch (RuntimeException failure) {
+            // The content may be valid: the JDK's XML parser fails at an emoji in a document type.
+            Work.rethrowIfTooCostly(failure);
+            return notChecked(ConfigText.PARSER_FAILED.of(type), warnings);
+        }
+        return problem == null
+                ? new Result(attributes(), type, Sentence.EMPTY, warnings)
+                : failed(type, problem, ConfigText.NOT_VALID_AS.of(type, problem), warnings);
+    }
+
+    private Result notChecked(Sentence problem, List<Sentence> warnings) {
+        return failed("", problem, problem, warnings);
     }
 
     private Result failed(String checkedAs, Sentence problem, Sentence asWarning, List<Sentence> warnings) {

@@ -15,6 +15,7 @@ import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.ParserException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * The parts of a YAML text, which is read while they are visited. Each is a step of the thread's {@link Work}. It throws
@@ -49,8 +50,8 @@ public final class YamlEvents implements Iterator<Event> {
                 .build();
         Iterator<Event> events =
                 new Parse(settings).parseReader(new GrowingReads(text)).iterator();
-        this.hasNext = events::hasNext;
-        this.next = events::next;
+        this.hasNext = guarded(events::hasNext);
+        this.next = guarded(events::next);
     }
 
     @Override
@@ -67,6 +68,20 @@ public final class YamlEvents implements Iterator<Event> {
             throw new ParserException("more than " + MAX_DEPTH + " levels", event.getStartMark());
         }
         return event;
+    }
+
+    /** The parser reports some mistakes with other exceptions, such as an escape whose number is too large. */
+    private static <T> Supplier<T> guarded(Supplier<T> step) {
+        return () -> {
+            try {
+                return step.get();
+            } catch (YamlEngineException mistake) {
+                throw mistake;
+            } catch (RuntimeException failure) {
+                Work.rethrowIfTooCostly(failure);
+                throw new YamlEngineException("the parser cannot read this content", failure);
+            }
+        };
     }
 
     /** The parser copies an unfinished word whenever it reads on, so with reads of one size a long word takes minutes. */

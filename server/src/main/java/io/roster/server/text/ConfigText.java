@@ -7,6 +7,7 @@ public enum ConfigText implements Template {
     AT_LINE("line {0}, column {1}: {2}"),
     NOT_VALID_AS("the content is not valid {0}: {1}"),
     TOO_COSTLY_TO_CHECK("the syntax was not checked, because {0}"),
+    PARSER_FAILED("the syntax was not checked, because the {0} parser cannot read this content"),
     UNKNOWN_TYPE("unknown type {0}{1}"),
     UNKNOWN_NAMESPACE("unknown namespace {0}{1}; publishing creates it"),
     CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),

@@ -115,4 +115,25 @@ class ConfigSyntaxTest {
                 true);
         return new WorkBudget(1 << 20, 60_000).run(check::run);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<!DOCTYPE a [<!-- 😀 -->]><a/>", "<!DOCTYPE a [\u0001]><a/>"})
+    void contentOnWhichTheParserFailsIsNotChecked(String xml) {
+        ConfigCheck.Result result = new ConfigCheck(
+                        "a.xml",
+                        xml.getBytes(UTF_8),
+                        ConfigAttributes.Patch.NONE,
+                        null,
+                        ConfigCheck.Source.AUTHOR,
+                        true)
+                .run();
+
+        assertThat(result.checkedAs()).isEmpty();
+        assertThat(result.problem().text()).contains("not checked, because the xml parser");
+    }
+
+    @Test
+    void aYamlEscapeBeyondAllNumbersIsAMistake() {
+        assertThat(problem("yaml", "a: \"\\UFFFFFFFF\"")).contains("the parser cannot read");
+    }
 }
