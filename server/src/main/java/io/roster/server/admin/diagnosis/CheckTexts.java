@@ -78,7 +78,7 @@ final class CheckTexts {
     /** Null for a check of a newer member that this one cannot read. */
     private static @Nullable HealthCheck parse(InstanceCheck check) {
         try {
-            return HealthCheck.parse(HealthCheck.KEY, check.getCheck());
+            return HealthCheck.parseStored(check.getCheck());
         } catch (RegistryException unknown) {
             return null;
         }

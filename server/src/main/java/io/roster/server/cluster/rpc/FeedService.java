@@ -164,7 +164,7 @@ public final class FeedService extends ClusterGrpc.ClusterImplBase {
         try {
             InstanceKey instance = registry.limits().key(request.getIp(), request.getPort(), "");
             CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-            checks.probe(instance, HealthCheck.parse("check", request.getCheck()), result::complete);
+            checks.probe(instance, HealthCheck.parseStored(request.getCheck()), result::complete);
             answerWhen(result.thenApply(SharedChecks::answer), response);
         } catch (RegistryException invalid) {
             response.onError(

@@ -113,13 +113,30 @@ public record HealthCheck(
     }
 
     /**
-     * Reads a check from its text.
+     * Reads the check of a request.
      *
      * @param field the name of the text in errors
      * @throws RegistryException INVALID_ARGUMENT if it is no valid check
      */
     public static HealthCheck parse(String field, String text) {
-        return new HealthCheckParser(field).parse(text);
+        HealthCheck check = new HealthCheckParser(field).parse(text);
+        check.checkPath(field);
+        return check;
+    }
+
+    /** The same for a check that a server has accepted, possibly one of an earlier release. */
+    public static HealthCheck parseStored(String text) {
+        return new HealthCheckParser(KEY).parse(text);
+    }
+
+    /** Rejects a URL in place of a path. Only for requests: stored checks may have such a path. */
+    public void checkPath(String field) {
+        if (type.isHttp() && target.startsWith("//")) {
+            throw RegistryException.invalid(
+                    field,
+                    target,
+                    "a path with one / at its beginning and no host, as in " + type.text() + ":/health;port=8080");
+        }
     }
 
     /**
@@ -170,7 +187,7 @@ public record HealthCheck(
             text = settings.declared().get(KEY);
         }
         try {
-            return text == null ? null : parse(KEY, text);
+            return text == null ? null : parseStored(text);
         } catch (RegistryException unknown) {
             // Another version of the server has accepted it.
             return NONE;

@@ -203,4 +203,14 @@ class HealthCheckTest {
     void otherTextIsNoNetwork(String text) {
         assertThat(IpNetwork.parse(text)).isNull();
     }
+
+    @Test
+    void aUrlIsRejectedInARequestButStillAppliesIfItIsStored() {
+        Map<String, String> metadata = Map.of(HealthCheck.KEY, "http://127.0.0.1:8200/204");
+        Instance stored = Limits.DEFAULT.instance(Limits.DEFAULT.key("127.0.0.1", 80, ""), 1, true, true, metadata);
+
+        assertThatThrownBy(() -> Limits.DEFAULT.checkRules(stored)).hasMessageContaining("http:/health;port=8080");
+        assertThatThrownBy(() -> Limits.DEFAULT.checkRules(metadata)).hasMessageContaining("no host");
+        assertThat(HealthCheck.of(ServiceSettings.DEFAULT, stored).target()).isEqualTo("//127.0.0.1:8200/204");
+    }
 }

@@ -53,6 +53,7 @@ class HealthCheckApiTest {
             delimiter = '|',
             value = {
                 "&healthChecker={'type':'MYSQL'}|cannot log in to MySQL",
+                "&healthChecker={'type':'HTTP','path':'//127.0.0.1/health'}|no host",
                 "&healthChecker={'type':'PING'}|TCP, HTTP or NONE",
                 "&healthChecker={'type':|healthChecker",
                 "&healthChecker={'type':'HTTP','path':'ok'}|a path that begins with /",

@@ -213,7 +213,7 @@ public final class FormReader {
                 isInstancePortChecked,
                 check,
                 metadata == null ? Map.of() : metadata);
-        settings.check();
+        settings.check().checkPath("healthChecker");
         return settings;
     }
 
