@@ -56,7 +56,8 @@ record ProviderReader(UsersFile file, UserDirectory directory) {
     IdentityProvider add(@Nullable String name, String origin, List<? extends RuleEntry> entries)
             throws UnusableFileException {
         if (name == null || !Principal.isName(name)) {
-            throw file.unusable("has a provider without a valid name", Principal.NAMES);
+            throw file.unusable(
+                    "has a provider without a valid name: \"" + Text.shown(nullToEmpty(name)) + '"', Principal.NAMES);
         }
         List<IdentityProvider.Rule> rules = new ArrayList<>();
         for (RuleEntry entry : entries) {

@@ -10,11 +10,14 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.hash.Hashing;
+import io.roster.server.core.model.Limits;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.files.SettingFiles;
 import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,12 +27,16 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the users file: JSON with {@code users}, {@code tokens} and {@code certificates}, each with a name and grants.
  * Unknown keys are refused, so that a typing error cannot grant more than intended. Thread: any.
  */
 public record UsersFile(Path path) {
+
+    private static final Logger log = LoggerFactory.getLogger(UsersFile.class);
 
     private static final String SETTING = "users";
     private static final int MAX_BYTES = 16 << 20;
@@ -191,7 +198,8 @@ public record UsersFile(Path path) {
             throws UnusableFileException {
         String principalName = text(name);
         if (!Principal.isName(principalName)) {
-            throw unusable("has an entry without a valid name", Principal.NAMES);
+            throw unusable(
+                    "has an entry without a valid name: \"" + Text.shown(cut(principalName)) + '"', Principal.NAMES);
         }
         List<Grant> granted = new ArrayList<>();
         for (GrantEntry grant : present(grants)) {
@@ -218,6 +226,7 @@ public record UsersFile(Path path) {
         if (namespace.isEmpty()) {
             throw unusable("has a grant without a namespace for " + name, "a namespace, or \"*\" for all");
         }
+        warnIfImpossible(name, namespace);
         String service = text(grant.service());
         String config = text(grant.config());
         if (!service.isEmpty() && !config.isEmpty()) {
@@ -234,6 +243,22 @@ public record UsersFile(Path path) {
             throw unusable("has a grant with service and secrets for " + name, "secrets in a grant for configurations");
         }
         return new Grant(role, namespace, scope, prefix, hasSecrets);
+    }
+
+    /** This is no error, because a file that an earlier release has accepted must still load. */
+    private void warnIfImpossible(String name, String namespace) {
+        if (namespace.equals(Grant.EVERY)) {
+            return;
+        }
+        try {
+            var unused = Limits.DEFAULT.withLengths(Integer.MAX_VALUE).namespace(namespace);
+        } catch (RegistryException impossible) {
+            log.warn(
+                    "a grant for {} in {} covers no services or configurations. Correct its {}",
+                    name,
+                    path,
+                    impossible.getMessage());
+        }
     }
 
     private X500Principal subject(Principal principal, String subject) throws UnusableFileException {

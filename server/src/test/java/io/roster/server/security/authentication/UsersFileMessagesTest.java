@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.authentication;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.fixture.server.LoggedWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,5 +43,24 @@ class UsersFileMessagesTest {
         assertThatThrownBy(file::read)
                 .hasMessageContainingAll(problem, expected)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void anInvalidNameIsShownWithItsLine(@TempDir Path folder) {
+        UsersFile file = new UsersFile(new UsersText().user("Ann Lee", "read *").in(folder.resolve("users.json")));
+
+        assertThatThrownBy(file::read).hasMessageContainingAll("\"Ann Lee\"", "line 1");
+    }
+
+    @Test
+    void aGrantForAnImpossibleNamespaceLoadsWithAWarning(@TempDir Path folder) throws IOException {
+        Path path = new UsersText()
+                .user("ann", "write public.", "read *", "read prod")
+                .in(folder.resolve("users.json"));
+
+        try (LoggedWarnings warnings = new LoggedWarnings(folder)) {
+            assertThat(new UsersFile(path).read().find("ann")).isNotNull();
+            assertThat(warnings.about(path)).hasLineCount(1).contains("a grant for ann", "namespace: \"public.\"");
+        }
     }
 }
