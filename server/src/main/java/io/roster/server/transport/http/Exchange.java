@@ -17,6 +17,7 @@ import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -425,6 +426,26 @@ public final class Exchange {
         Download download = response.sendFile(bytes);
         forget();
         return download;
+    }
+
+    /**
+     * Responds with a body of any size, whose parts are encoded when the client is ready for them. A later error ends the
+     * connection.
+     */
+    public void stream(String type, Iterator<byte[]> parts) {
+        byte[] first = StreamedResponse.nextChunk(parts);
+        if (!parts.hasNext()) {
+            send(200, type, first);
+            return;
+        }
+        StreamedResponse rest = new StreamedResponse(this, connection, handler.unreadResponses(), parts);
+        if (!rest.hasRoom()) {
+            response.removeEncoding();
+            throw handler.unreadResponses().refusal();
+        }
+        response.beginChunks(type, head.protocolVersion());
+        forget();
+        rest.send(first);
     }
 
     /** Answers without a body. */

@@ -115,10 +115,7 @@ final class ResponseWriter {
             return null;
         } catch (IOException failure) {
             if (buffer.isRejected()) {
-                if (headers != null) {
-                    // The error that follows is not compressed.
-                    headers.remove(HttpHeaderNames.CONTENT_ENCODING);
-                }
+                removeEncoding();
                 return PlainApi.INSTANCE.error(unread.refusal());
             }
             throw new UncheckedIOException(failure);
@@ -159,6 +156,22 @@ final class ResponseWriter {
                 .set(SNIFFING, "nosniff");
         beginStream(response);
         return new Download(connection);
+    }
+
+    /** The same for a {@link StreamedResponse}. */
+    void beginChunks(String type, HttpVersion ofClient) {
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        addTo(response.headers());
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(SNIFFING, "nosniff");
+        HttpUtil.setTransferEncodingChunked(response, ofClient.minorVersion() > 0);
+        beginStream(response);
+    }
+
+    /** An error takes the place of the body, and is not compressed. */
+    void removeEncoding() {
+        if (headers != null) {
+            headers.remove(HttpHeaderNames.CONTENT_ENCODING);
+        }
     }
 
     private void beginStream(HttpResponse response) {
