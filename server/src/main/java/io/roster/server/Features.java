@@ -39,6 +39,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -57,6 +58,7 @@ final class Features {
     private final @Nullable DnsPort dns;
 
     private final HealthRoutes health;
+    private final @Nullable EurekaProtocol eureka;
     private final List<Feature> all = new ArrayList<>();
     private final List<ProtectedService> services = new ArrayList<>();
 
@@ -101,10 +103,11 @@ final class Features {
         this.dns = DnsPort.of(config, base.node(), base.access(), group.members(), group::isDismissing);
         this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
+        this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems);
 
         add(health);
-        add(operator.calls(this::dnsName, migration::covers));
+        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::covers));
         add(operator.metricsRoutes());
         add(operator.dependencies(migration::covers));
         add(operator.overview());
@@ -116,7 +119,9 @@ final class Features {
                 () -> operator.console(config.contextPath(), config.isOn(Setting.API_BELOW_CONTEXT_PATH)));
         // Before the native protocol, which waits while its clients leave.
         addIf(config.isOn(Setting.NACOS), () -> nacos(operator.metrics()));
-        addIf(!config.eurekaNamespace().isEmpty(), this::eureka);
+        if (eureka != null) {
+            add(eureka);
+        }
         add(nativeProtocol());
         add(XdsFeature.of(base.node(), parts));
 
@@ -245,7 +250,11 @@ final class Features {
         return new NacosProtocol(grpc, http);
     }
 
-    private Feature eureka() {
+    private CompletableFuture<Sentence> whyNotInEureka(ServiceName service) {
+        return eureka == null ? CompletableFuture.completedFuture(Sentence.EMPTY) : eureka.whyLeftOut(service);
+    }
+
+    private EurekaProtocol eureka() {
         RegistryNode node = base.node();
         return new EurekaProtocol(
                 config.eurekaNamespace(),

@@ -64,6 +64,7 @@ import io.roster.server.transport.http.Router;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Workers;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -117,9 +118,13 @@ public final class OperatorFeatures {
      * The services Operator, Drains and Diagnosis.
      *
      * @param dns says by which DNS name a service is found; empty if DNS is off
+     * @param eureka says why Eureka's clients do not get a service; empty if there is nothing to say
      * @param isMigrating whether a running migration includes a namespace
      */
-    public Feature calls(Function<ServiceName, Sentence> dns, Predicate<String> isMigrating) {
+    public Feature calls(
+            Function<ServiceName, Sentence> dns,
+            Function<ServiceName, CompletableFuture<Sentence>> eureka,
+            Predicate<String> isMigrating) {
         var callers = new Callers(registry, fanouts, decoder, others, workers);
         var propagation = new PropagationCalls(access, registry, decoder, members, node.propagation());
         var drains =
@@ -127,7 +132,8 @@ public final class OperatorFeatures {
         var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
         var states = new InstanceStates(registry, results, others, workers);
-        var explanations = new Explanations(registry, access, fanouts, results, states, addresses, dns, workers);
+        var explanations =
+                new Explanations(registry, access, fanouts, results, states, addresses, dns, eureka, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);
         return new Calls(
                 List.of(

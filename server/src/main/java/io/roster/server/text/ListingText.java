@@ -14,8 +14,13 @@ public enum ListingText implements Template {
     LAST_CHANGED(", last changed at {0}"),
     OLDER_REGISTRATIONS("; this hides older registrations by other clients ({0})"),
     ADDRESS_REPLACED("an address rule replaced the registered address {0} by {1}"),
+    LISTED_BY_HOST_NAME("it is listed by its host name, because several hosts have registered the address {0}"),
     COPIED_INSTANCE("it is synchronized from the source registry {0}"),
     RESERVE("it is a failover instance, which is listed only while no other instance is healthy"),
+    OTHER_VIP("it has another VIP address than the instances that are listed under this name"),
+    EUREKA_COMMA("Eureka clients do not get it, because they would split the name of its service at the comma"),
+    EUREKA_SPELLING(
+            "Eureka clients do not get it, because they ignore case, and a user who may write its service may not write {0}"),
     STAYS_REGISTERED("it stays registered until it is deregistered"),
     LAST_HEARTBEAT(
             "its last heartbeat arrived {0} ms ago; without heartbeats it becomes unhealthy after {1} ms and is removed after {2} ms"),

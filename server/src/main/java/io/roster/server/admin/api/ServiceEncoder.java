@@ -30,6 +30,7 @@ public final class ServiceEncoder {
                 .setHeartbeatTimedOut(claim.isTimedOut())
                 .setCheckFails(claim.isFailing())
                 .setHeld(claim.isHeld())
+                .setHiddenByVip(claim.isHiddenByVip())
                 .setSlowStartPercent(claim.isNewest() ? TrafficRules.startingPercent(listed.find(registered.key())) : 0)
                 .setRestored(claim.registration().isAwaitingReturn())
                 .setStamp(claim.registration().stamp());

@@ -56,6 +56,7 @@ record ChangeTexts(AuditLog audit) {
             case DRAINED -> of(entry.facts().drains().get(0));
             case DISABLED_BY_OVERRIDE -> ListingText.DISABLED_BY_OVERRIDE.of();
             case DISABLED -> ListingText.REGISTERED_DISABLED.of();
+            case OTHER_VIP -> ListingText.OTHER_VIP.of();
             case RESERVE -> ListingText.RESERVE.of();
             case OTHER_CLUSTER -> ListingText.OTHER_CLUSTER.of();
             case NO_PORT, HOST_NAME, INVALID_HOST, LINK_LOCAL, BESIDE_ALIAS ->

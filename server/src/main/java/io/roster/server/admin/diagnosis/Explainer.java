@@ -12,6 +12,8 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.RemoteClient;
+import io.roster.server.core.model.AddressRules;
+import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -37,7 +39,7 @@ import io.roster.server.text.Text;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Puts into words what a {@link Listing} says about one instance, and where its facts come from. Used once, by one thread. */
@@ -182,12 +184,17 @@ final class Explainer {
         Sentence older = others == 0 ? Sentence.EMPTY : ListingText.OLDER_REGISTRATIONS.of(others);
         add(Topic.REGISTRATION, Sentence.concat(by, at, older), false);
         String registered = facts.registered().key().ip();
-        if (!registered.equals(key.ip())) {
+        if (AddressRules.isListedByHostName(claim.instance())) {
+            add(Topic.ADDRESS, ListingText.LISTED_BY_HOST_NAME.of(registered), false);
+        } else if (!registered.equals(key.ip())) {
             add(Topic.ADDRESS, ListingText.ADDRESS_REPLACED.of(registered, key.ip()), false);
         }
         String origin = claim.instance().metadata().get(MigrationMarks.MARK);
         if (origin != null) {
             add(Topic.REGISTRATION, ListingText.COPIED_INSTANCE.of(origin), false);
+        }
+        if (is(Reason.OTHER_VIP)) {
+            add(Topic.REGISTRATION, ListingText.OTHER_VIP.of(), true);
         }
         if (MigrationMarks.isReserve(claim.instance())) {
             add(Topic.REGISTRATION, ListingText.RESERVE.of(), is(Reason.RESERVE));
@@ -208,14 +215,14 @@ final class Explainer {
     private void client(ClaimView newest) {
         Registration claim = newest.registration();
         Long silenceMs = newest.silenceMs();
-        if (claim.client().info().protocol().equals("eureka")) {
-            Map<String, String> metadata = claim.instance().metadata();
+        EurekaFields eureka = claim.instance().eureka();
+        if (eureka != null) {
             add(
                     Topic.CLIENT,
                     ListingText.EUREKA_CLIENT.of(
-                            metadata.get("eureka.instanceId"),
-                            metadata.getOrDefault("eureka.status", "UP"),
-                            metadata.getOrDefault("eureka.overriddenStatus", "-")),
+                            eureka.id(),
+                            eureka.state().reported().name(),
+                            Objects.toString(eureka.state().override(), "-")),
                     false);
         }
         if (claim.instance().isPersistent()) {

@@ -40,9 +40,13 @@ public final class Explanations {
     private final InstanceStates states;
     private final AddressProblems addresses;
     private final Function<ServiceName, Sentence> dns;
+    private final Function<ServiceName, CompletableFuture<Sentence>> eureka;
     private final Lane lane;
 
-    /** @param dns says by which DNS name a service is found; empty if DNS is off */
+    /**
+     * @param dns says by which DNS name a service is found; empty if DNS is off
+     * @param eureka says why Eureka's clients do not get a service; empty if there is nothing to say
+     */
     public Explanations(
             Registry registry,
             AccessControl access,
@@ -51,6 +55,7 @@ public final class Explanations {
             InstanceStates states,
             AddressProblems addresses,
             Function<ServiceName, Sentence> dns,
+            Function<ServiceName, CompletableFuture<Sentence>> eureka,
             Workers workers) {
         this.registry = registry;
         this.access = access;
@@ -59,6 +64,7 @@ public final class Explanations {
         this.states = states;
         this.addresses = addresses;
         this.dns = dns;
+        this.eureka = eureka;
         this.lane = workers.open(EXPLANATIONS);
     }
 
@@ -76,7 +82,13 @@ public final class Explanations {
         if (!dnsName.isEmpty()) {
             facts.add(Explainer.fact(Topic.DNS, dnsName, false));
         }
-        return consumer(service, view, consumer)
+        return eureka.apply(service)
+                .thenCompose(leftOut -> {
+                    if (!leftOut.isEmpty()) {
+                        facts.add(Explainer.fact(Topic.REGISTRATION, leftOut, false));
+                    }
+                    return consumer(service, view, consumer);
+                })
                 .thenCompose(found -> registry.facts(service)
                         .thenApplyAsync(all -> new Explainer(registry, all, instance, found, !dnsName.isEmpty()), lane))
                 .thenCompose(explainer -> {

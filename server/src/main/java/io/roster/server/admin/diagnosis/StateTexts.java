@@ -140,6 +140,8 @@ final class StateTexts {
                     Kind.KIND_DISABLED,
                     starts.ofRegistration(claim, isDisabled),
                     ListingText.REGISTERED_DISABLED.of()));
+        } else if (claim.isHiddenByVip()) {
+            states.add(state(Kind.KIND_DISABLED, 0, ListingText.OTHER_VIP.of()));
         }
     }
 

@@ -101,7 +101,7 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
     /** A reserve belongs to another site, so it is a target only while consumers get it. */
     private List<Instance> instancesOf(ServiceFacts facts) {
         return Listing.of(facts, ListConsumer.ANY, registry.histories().wallClockMs()).entries().stream()
-                .filter(each -> each.reason() != Listing.Reason.SHADOWED)
+                .filter(each -> each.reason() != Listing.Reason.SHADOWED && each.reason() != Listing.Reason.OTHER_VIP)
                 .filter(each -> each.seen() != null
                         || !MigrationMarks.isReserve(each.facts().instance()))
                 .map(each -> each.facts().effective())

@@ -18,6 +18,7 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
+import io.roster.server.storage.format.EurekaMapper;
 import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,7 +108,7 @@ public final class ClaimMapper {
         examples[metadata] = instance;
         return new RemoteClaim(
                 clients.get(checked("client", stored.getClient(), clients.size())),
-                AddressRules.decoded(instance),
+                EurekaMapper.restored(AddressRules.decoded(instance), stored.hasEureka() ? stored.getEureka() : null),
                 stored.getSessionNumber(),
                 stored.getStamp(),
                 stored.getTimedOut(),

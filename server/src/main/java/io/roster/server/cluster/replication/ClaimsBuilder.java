@@ -5,12 +5,14 @@ package io.roster.server.cluster.replication;
 import io.roster.proto.cluster.v1.MovedInstance;
 import io.roster.proto.cluster.v1.ReplicatedClaim;
 import io.roster.proto.cluster.v1.ServiceClaims;
+import io.roster.proto.storage.v1.StoredEureka;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientIdentity;
 import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
+import io.roster.server.storage.format.EurekaMapper;
 import io.roster.server.storage.format.StoredMapper;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +77,10 @@ final class ClaimsBuilder {
         }
         if (instance.weight() != 1) {
             added.setWeight(instance.weight());
+        }
+        StoredEureka eureka = EurekaMapper.stored(instance);
+        if (eureka != null) {
+            added.setEureka(eureka);
         }
         TrafficRecord traffic = claim.traffic();
         if (traffic != null) {

@@ -128,7 +128,7 @@ public final class FormerClients {
                     .toList()) {
                 StoredClient client =
                         clients.computeIfAbsent(claim.client().id(), id -> stored(claim.client(), clients.size()));
-                service.addClaims(StoredMapper.claim(claim.instance(), client.getIndex(), claim.stamp()));
+                service.addClaims(StoredMapper.ephemeralClaim(claim.instance(), client.getIndex(), claim.stamp()));
                 if (claim.isFailing()) {
                     service.addFailing(StoredMapper.key(claim.instance().key()));
                 }

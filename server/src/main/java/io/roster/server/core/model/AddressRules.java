@@ -81,13 +81,18 @@ public record AddressRules(NetworkMap ofServer) {
                 || MigrationMarks.isCopy(instance)) {
             return instance;
         }
-        InstanceKey key = corrected(settings, instance.key(), from);
+        return listedAt(corrected(settings, instance.key(), from), instance);
+    }
+
+    /** An instance at another host than the one that its client has sent, which stays one of its names. */
+    public static Instance listedAt(InstanceKey key, Instance instance) {
         if (key.equals(instance.key())) {
             return instance;
         }
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.put(REGISTERED, instance.key().ip());
         return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata)
+                .withEureka(instance.eureka())
                 .withSentIp(instance.key().ip());
     }
 
@@ -117,6 +122,15 @@ public record AddressRules(NetworkMap ofServer) {
         metadata.remove(REGISTERED);
         InstanceKey key =
                 new InstanceKey(ip, instance.key().port(), instance.key().cluster());
-        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
+        return new Instance(key, instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata)
+                .withEureka(instance.eureka());
+    }
+
+    /** Whether a Eureka instance is listed by its host name, because it shares its IP address with other hosts. */
+    public static boolean isListedByHostName(Instance instance) {
+        EurekaFields fields = instance.eureka();
+        return fields != null
+                && instance.sentIp() != null
+                && instance.key().ip().equals(fields.hostName());
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.core.model;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class Instance {
     private final byte startingPercent;
     private final Map<String, String> metadata;
     private final @Nullable String sentIp;
+    private final @Nullable EurekaFields eureka;
     private final long digest;
 
     /**
@@ -29,7 +31,7 @@ public final class Instance {
      * @param metadata free properties that the application has registered
      */
     public Instance(InstanceKey key, double weight, boolean enabled, boolean healthy, Map<String, String> metadata) {
-        this(key, weight, enabled, healthy, false, 0, null, SharedText.copyOf(metadata));
+        this(key, weight, enabled, healthy, false, 0, null, null, SharedText.copyOf(metadata));
     }
 
     /**
@@ -43,6 +45,7 @@ public final class Instance {
             boolean persistent,
             int startingPercent,
             @Nullable String sentIp,
+            @Nullable EurekaFields eureka,
             Map<String, String> metadata) {
         this.key = key;
         this.weight = weight;
@@ -51,6 +54,7 @@ public final class Instance {
         this.persistent = persistent;
         this.startingPercent = (byte) startingPercent;
         this.sentIp = sentIp;
+        this.eureka = eureka;
         this.metadata = metadata;
         this.digest = Digest.of(this);
     }
@@ -64,6 +68,7 @@ public final class Instance {
         this.persistent = true;
         this.startingPercent = ephemeral.startingPercent;
         this.sentIp = ephemeral.sentIp;
+        this.eureka = null;
         this.metadata = ephemeral.metadata;
         this.digest = ephemeral.digest;
     }
@@ -76,7 +81,15 @@ public final class Instance {
     /** Another instance with the same metadata, which both share. */
     public Instance like(InstanceKey otherKey, double otherWeight, boolean isOtherEnabled, boolean isOtherHealthy) {
         return new Instance(
-                otherKey, otherWeight, isOtherEnabled, isOtherHealthy, persistent, startingPercent, sentIp, metadata);
+                otherKey,
+                otherWeight,
+                isOtherEnabled,
+                isOtherHealthy,
+                persistent,
+                startingPercent,
+                sentIp,
+                eureka,
+                metadata);
     }
 
     public InstanceKey key() {
@@ -117,19 +130,19 @@ public final class Instance {
     public Instance withHealthy(boolean newHealthy) {
         return newHealthy == healthy
                 ? this
-                : new Instance(key, weight, enabled, newHealthy, persistent, startingPercent, sentIp, metadata);
+                : new Instance(key, weight, enabled, newHealthy, persistent, startingPercent, sentIp, eureka, metadata);
     }
 
     public Instance withWeight(double newWeight) {
         return newWeight == weight
                 ? this
-                : new Instance(key, newWeight, enabled, healthy, persistent, startingPercent, sentIp, metadata);
+                : new Instance(key, newWeight, enabled, healthy, persistent, startingPercent, sentIp, eureka, metadata);
     }
 
     public Instance withEnabled(boolean newEnabled) {
         return newEnabled == enabled
                 ? this
-                : new Instance(key, weight, newEnabled, healthy, persistent, startingPercent, sentIp, metadata);
+                : new Instance(key, weight, newEnabled, healthy, persistent, startingPercent, sentIp, eureka, metadata);
     }
 
     public Instance withMetadata(Map<String, String> newMetadata) {
@@ -143,6 +156,7 @@ public final class Instance {
                         persistent,
                         startingPercent,
                         sentIp,
+                        eureka,
                         SharedText.copyOf(newMetadata));
     }
 
@@ -159,7 +173,15 @@ public final class Instance {
         Map<String, String> marked = new HashMap<>(metadata);
         marked.put(TrafficRules.STARTING, percent + "%");
         return new Instance(
-                key, weight * percent / 100, enabled, healthy, persistent, percent, sentIp, SharedText.copyOf(marked));
+                key,
+                weight * percent / 100,
+                enabled,
+                healthy,
+                persistent,
+                percent,
+                sentIp,
+                eureka,
+                SharedText.copyOf(marked));
     }
 
     /** The address that its client has sent, if one of the {@link AddressRules} has replaced it; else null. */
@@ -168,7 +190,16 @@ public final class Instance {
     }
 
     Instance withSentIp(String ip) {
-        return new Instance(key, weight, enabled, healthy, persistent, startingPercent, ip, metadata);
+        return new Instance(key, weight, enabled, healthy, persistent, startingPercent, ip, eureka, metadata);
+    }
+
+    /** What a Eureka client has registered; null for an instance of another protocol. */
+    public @Nullable EurekaFields eureka() {
+        return eureka;
+    }
+
+    public Instance withEureka(@Nullable EurekaFields fields) {
+        return new Instance(key, weight, enabled, healthy, persistent, startingPercent, sentIp, fields, metadata);
     }
 
     /** The same instance as a persistent one. */
@@ -186,7 +217,8 @@ public final class Instance {
                         && healthy == that.healthy
                         && persistent == that.persistent
                         && key.equals(that.key)
-                        && metadata.equals(that.metadata));
+                        && metadata.equals(that.metadata)
+                        && Objects.equals(eureka, that.eureka));
     }
 
     @Override

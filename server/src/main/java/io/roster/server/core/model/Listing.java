@@ -36,6 +36,8 @@ public record Listing(
         DISABLED_BY_OVERRIDE,
         /** It was registered as disabled. */
         DISABLED,
+        /** See {@link VipAddresses}. */
+        OTHER_VIP,
         /** It is a reserve, and another instance takes calls. */
         RESERVE,
         OTHER_CLUSTER,
@@ -117,8 +119,9 @@ public record Listing(
 
     /** The stages that are the same for all consumers. */
     private static List<Instance> visible(ServiceFacts facts, long atMs) {
-        boolean needsReserve = MigrationMarks.needsReserve(facts.instances());
-        List<InstanceFacts> listed = facts.instances().stream()
+        List<InstanceFacts> candidates = VipAddresses.listed(facts);
+        boolean needsReserve = MigrationMarks.needsReserve(candidates);
+        List<InstanceFacts> listed = candidates.stream()
                 .filter(each ->
                         each.effective().isEnabled() && (needsReserve || !MigrationMarks.isReserve(each.instance())))
                 .toList();
@@ -143,7 +146,7 @@ public record Listing(
                     ? Reason.DISABLED_BY_OVERRIDE
                     : Reason.DISABLED;
         } else if (listed == null) {
-            return Reason.RESERVE;
+            return MigrationMarks.isReserve(facts.instance()) ? Reason.RESERVE : Reason.OTHER_VIP;
         } else if (!view.selects(facts.key().cluster())) {
             return Reason.OTHER_CLUSTER;
         } else if (leftOut.containsKey(facts.key())) {

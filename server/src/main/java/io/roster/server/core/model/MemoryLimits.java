@@ -22,9 +22,14 @@ public record MemoryLimits(long registryBytes, long clientBytes) {
     private static final long REGISTRATION = 600;
     private static final long OVERRIDE = 200;
     private static final long METADATA_ENTRY = 96;
+    private static final long EUREKA_FIELDS = 400;
 
     /** A character takes one or two bytes. */
     private static final long CHARACTER = 2;
+
+    /** The longest fields, and the metadata that repeats them. */
+    private static final long MOST_OF_EUREKA =
+            2 * (CHARACTER * EurekaFields.MAX_LENGTH + METADATA_ENTRY * EurekaFields.MAX_ENTRIES);
 
     /** The memory of a service without registrations. */
     public static long of(ServiceName service) {
@@ -37,12 +42,26 @@ public record MemoryLimits(long registryBytes, long clientBytes) {
 
     /** The most memory that the registration of an instance with metadata of this length can use. */
     public static long mostOf(int metadataLength) {
-        return REGISTRATION + CHARACTER * Limits.IP_LENGTH + (METADATA_ENTRY + CHARACTER) * (metadataLength + 1L);
+        return REGISTRATION
+                + CHARACTER * Limits.IP_LENGTH
+                + (METADATA_ENTRY + CHARACTER) * (metadataLength + 1L)
+                + MOST_OF_EUREKA;
     }
 
     /** The memory of the registration of an instance. */
     public static long of(Instance instance) {
-        return REGISTRATION + CHARACTER * instance.key().ip().length() + of(instance.metadata());
+        return REGISTRATION
+                + CHARACTER * instance.key().ip().length()
+                + of(instance.metadata())
+                + of(instance.eureka());
+    }
+
+    private static long of(@Nullable EurekaFields fields) {
+        return fields == null
+                ? 0
+                : EUREKA_FIELDS
+                        + CHARACTER * fields.length()
+                        + METADATA_ENTRY * fields.dataCenter().metadata().size();
     }
 
     /** The memory of an override. */

@@ -46,7 +46,8 @@ public record ServiceFacts(
     /** The facts whose instances consumers get: these, or those of an ancestor while no instance is enabled. */
     public ServiceFacts source() {
         return parent == null
-                        || instances.stream().anyMatch(each -> each.effective().isEnabled())
+                        || VipAddresses.listed(this).stream()
+                                .anyMatch(each -> each.effective().isEnabled())
                 ? this
                 : parent.source();
     }

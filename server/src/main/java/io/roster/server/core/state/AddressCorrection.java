@@ -47,7 +47,7 @@ record AddressCorrection(AddressRules rules, Claims claims, RemoteClaims remoteC
     void applyAgain(ServiceState service) {
         List<Registration> own = new ArrayList<>();
         service.forEachClaim(claim -> {
-            if (claim.isOwn()) {
+            if (claim.isOwn() && !AddressRules.isListedByHostName(claim.instance())) {
                 own.add(claim);
             }
         });

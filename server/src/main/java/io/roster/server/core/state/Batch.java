@@ -265,6 +265,7 @@ final class Batch implements ServiceObserver {
         Set<ServiceState> failed = Set.of();
         long loggedSinceMs = loop.nowMs() - LOG_AFTER_SUBSCRIBER_MS;
         for (ServiceState service : services) {
+            nextChange.publishing(service.name());
             try {
                 ServiceSnapshot before = service.list().snapshot();
                 if (publish(service, loggedSinceMs)) {

@@ -11,6 +11,7 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
+import io.roster.server.core.model.VipAddresses;
 import io.roster.server.text.Host;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -102,6 +103,15 @@ public final class CallerLists {
             state.list().queriedAtMs = nowMs;
         }
         return list;
+    }
+
+    /**
+     * When an instance that {@link VipAddresses} hides may have last changed, on the rising clock; 0 if never. Eureka's
+     * clients see such a change, although the service's list stays the same.
+     */
+    public long hiddenChangedAtMs(ServiceName service) {
+        ServiceState state = registry.shardOf(service).find(service);
+        return state == null ? 0 : state.list().hiddenChangedAtMs;
     }
 
     /** The zone of a client, or empty. */

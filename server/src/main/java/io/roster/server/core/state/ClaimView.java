@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param isTimedOut whether it counts as unhealthy because heartbeats are missing
  * @param isFailing whether the server's health check of it fails
  * @param isHeld whether self-preservation holds its removal back
+ * @param isHiddenByVip whether consumers get it only under another name, which is its VIP address
  * @param silenceMs the time since its last heartbeat, or null if its client's stream keeps it alive
  * @param override the override of its instance, or null
  * @param drains the own drains of its instance, and the held ones that match it
@@ -28,6 +29,7 @@ public record ClaimView(
         boolean isTimedOut,
         boolean isFailing,
         boolean isHeld,
+        boolean isHiddenByVip,
         @Nullable Long silenceMs,
         @Nullable InstanceOverride override,
         List<Drain> drains) {

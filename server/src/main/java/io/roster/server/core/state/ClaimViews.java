@@ -43,6 +43,7 @@ final class ClaimViews {
                 claim.isTimedOut(),
                 claim.isFailing(),
                 claim.isHeld(),
+                service.isHiddenByVip(claim),
                 claim.lease() == null ? null : nowMs - claim.lastHeartbeatMs(),
                 service.controls().overrideOf(claim),
                 service.drainsOf(claim));

@@ -40,13 +40,21 @@ final class Claims {
     private final Limits limits;
     private final RegistryCounters counters;
     private final StampClock stamps;
+    private final EurekaIds eurekaIds;
 
     /** The most memory that one registration can use. */
     private final long maxBytes;
 
     private Consumer<Registration> savedEnded = claim -> {};
 
-    Claims(EventLoop loop, RisingClock clock, Limits limits, RegistryCounters counters, long epoch) {
+    Claims(
+            EventLoop loop,
+            RisingClock clock,
+            Limits limits,
+            RegistryCounters counters,
+            EurekaIds eurekaIds,
+            long epoch) {
+        this.eurekaIds = eurekaIds;
         this.loop = loop;
         this.limits = limits;
         this.counters = counters;
@@ -221,11 +229,13 @@ final class Claims {
      * @param bytes the memory of the new one
      */
     void replace(@Nullable Registration former, Registration claim, long bytes) {
+        eurekaIds.add(claim);
         if (former != null) {
             claim.succeed(former);
             remove(former);
         }
         claim.state().add(claim);
+        eurekaIds.onChanged(claim);
         counters.claims.addAndGet(1);
         counters.bytes.addAndGet(bytes);
         Registration older = claim.older;
@@ -372,6 +382,8 @@ final class Claims {
     private boolean remove(Registration claim) {
         boolean wasThere = claim.state().remove(claim);
         if (wasThere) {
+            eurekaIds.onChanged(claim);
+            eurekaIds.remove(claim);
             if (claim.isSaved) {
                 savedEnded.accept(claim);
             }

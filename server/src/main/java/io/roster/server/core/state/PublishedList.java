@@ -35,6 +35,9 @@ final class PublishedList {
     /** When a client last queried the list, on the loop's clock. Any thread. */
     volatile long queriedAtMs = Long.MIN_VALUE;
 
+    /** See {@link CallerLists#hiddenChangedAtMs}. Any thread. */
+    volatile long hiddenChangedAtMs;
+
     private volatile ServiceSnapshot published;
 
     PublishedList(ServiceState service, ServiceSnapshot published, ServiceObserver observer) {
@@ -102,7 +105,7 @@ final class PublishedList {
      * @return whether a list was published
      */
     boolean publish(boolean keepLog) {
-        service.updateReserve();
+        service.updateFallbacks();
         if (slowStarts != null && unpublished != null) {
             slowStarts.update(unpublished);
         }
@@ -124,7 +127,7 @@ final class PublishedList {
             published = before.next(
                     delta, service::visible, service.settings(), isSelfPreserving, keepLog, observer.clock());
         }
-        factChanges(published.revision(), change -> observer.onChanged(service, change));
+        factChanges(published.revision(), this::onChanged);
         if (published.revision() == before.revision()) {
             unpublished = null;
             return false;
@@ -132,6 +135,13 @@ final class PublishedList {
         observer.onPublished(service, delta);
         unpublished = null;
         return true;
+    }
+
+    private void onChanged(FactChange change) {
+        observer.onChanged(service, change);
+        if (service.hasOtherVips()) {
+            hiddenChangedAtMs = observer.clock().nowMs();
+        }
     }
 
     /** Publishes the list as the registrations are now, whatever was published before. */

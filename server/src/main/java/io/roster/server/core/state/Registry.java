@@ -53,6 +53,7 @@ public final class Registry {
     private final NextChange nextChange = new NextChange();
     private final AtomicLong rejected = new AtomicLong();
     private final SliceDigests ownDigests = new SliceDigests();
+    private final EurekaIds eurekaIds = new EurekaIds();
     private final Histories histories;
     private final TrafficSettings traffic;
     private final Inheritance inheritance = new Inheritance(this);
@@ -72,7 +73,16 @@ public final class Registry {
         this.clock = new ServerClock(loops.get(0));
         this.shards = loops.stream()
                 .map(loop -> new RegistryShard(
-                        loop, clock.rising(), limits, traffic, counters, nextChange, namesListeners, ownDigests, epoch))
+                        loop,
+                        clock.rising(),
+                        limits,
+                        traffic,
+                        counters,
+                        nextChange,
+                        namesListeners,
+                        ownDigests,
+                        eurekaIds,
+                        epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);
     }
@@ -108,6 +118,10 @@ public final class Registry {
 
     public InstanceNames instanceNames() {
         return instanceNames;
+    }
+
+    public EurekaIds eurekaIds() {
+        return eurekaIds;
     }
 
     public long epoch() {
@@ -383,6 +397,14 @@ public final class Registry {
     /** Runs a task once, at the next change, on the loop that makes it. The task must not block. */
     public void onNextChange(Runnable task) {
         nextChange.whenChanged(task);
+    }
+
+    /**
+     * Calls a listener for each service whose facts or list may have changed, before the change is acknowledged. It runs on
+     * the service's loop and must not block.
+     */
+    public void onServiceChanged(Consumer<ServiceName> listener) {
+        nextChange.listen(listener);
     }
 
     /** The namespaces that have a service, sorted. */

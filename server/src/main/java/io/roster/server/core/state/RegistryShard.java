@@ -68,6 +68,7 @@ public final class RegistryShard {
             NextChange nextChange,
             List<ServiceNamesListener> namesListeners,
             SliceDigests own,
+            EurekaIds eurekaIds,
             long epoch) {
         this.loop = loop;
         this.counters = counters;
@@ -89,6 +90,7 @@ public final class RegistryShard {
                 traffic.addresses(),
                 counters,
                 new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
+                eurekaIds,
                 epoch);
     }
 

@@ -15,11 +15,13 @@ import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.VipAddresses;
 import io.roster.server.core.model.VisibleInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,11 @@ public final class ServiceState {
 
     /** Whether consumers see them. */
     private boolean isReserveListed;
+
+    /** The number of registrations with another VIP address; see {@link VipAddresses}. */
+    private int otherVips;
+
+    private boolean areOtherVipsHidden;
 
     private volatile boolean hasEphemeral;
     private volatile boolean hasOwnEphemeral;
@@ -264,6 +271,7 @@ public final class ServiceState {
     }
 
     private void countKind(Registration claim, int more) {
+        otherVips += VipAddresses.hasOther(name, claim.instance()) ? more : 0;
         if (MigrationMarks.isReserve(claim.instance())) {
             reserves += more;
             reserveCopies +=
@@ -395,26 +403,44 @@ public final class ServiceState {
         return head == null ? null : visible(head);
     }
 
-    /** Lists the reserve while no other instance is healthy. Called before each publication, so that no list between is empty. */
-    void updateReserve() {
-        if (reserves == 0) {
-            return;
+    /**
+     * Lists or hides the instances that depend on the others: those with another VIP address, and the reserve. Called
+     * before each publication, so that no list between is empty or mixed.
+     */
+    void updateFallbacks() {
+        if (otherVips > 0
+                && areOtherVipsHidden
+                        != instances.newest().stream()
+                                .anyMatch(head -> VipAddresses.hidesOthers(name, head.instance()))) {
+            beforeFallback(each -> VipAddresses.hasOther(name, each), areOtherVipsHidden);
+            areOtherVipsHidden = !areOtherVipsHidden;
         }
-        List<Registration> all = instances.newest();
-        boolean isNeeded = MigrationMarks.needsReserve(facts().instances());
-        if (isNeeded != isReserveListed) {
-            all.stream()
-                    .filter(head -> MigrationMarks.isReserve(head.instance()))
-                    .forEach(head -> {
-                        beforeChange(head.instance().key());
-                        list.changes().because(isNeeded ? ChangeReason.REGISTERED : ChangeReason.REPLACED, head);
-                    });
-            isReserveListed = isNeeded;
+        if (reserves > 0 && isReserveListed != MigrationMarks.needsReserve(VipAddresses.listed(facts()))) {
+            beforeFallback(MigrationMarks::isReserve, !isReserveListed);
+            isReserveListed = !isReserveListed;
         }
     }
 
+    private void beforeFallback(Predicate<Instance> isAffected, boolean willBeListed) {
+        for (Registration head : instances.newest()) {
+            if (isAffected.test(head.instance())) {
+                beforeChange(head.instance().key());
+                list.changes().because(willBeListed ? ChangeReason.REGISTERED : ChangeReason.REPLACED, head);
+            }
+        }
+    }
+
+    boolean hasOtherVips() {
+        return otherVips > 0;
+    }
+
+    /** See {@link VipAddresses}. */
+    boolean isHiddenByVip(Registration claim) {
+        return areOtherVipsHidden && VipAddresses.hasOther(name, claim.instance());
+    }
+
     private @Nullable Instance visible(Registration head) {
-        if (reserves > 0 && !isReserveListed && MigrationMarks.isReserve(head.instance())) {
+        if (isHiddenByVip(head) || (reserves > 0 && !isReserveListed && MigrationMarks.isReserve(head.instance()))) {
             return null;
         }
         Instance effective = InstanceFacts.effective(

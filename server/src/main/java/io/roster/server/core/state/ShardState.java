@@ -29,6 +29,7 @@ final class ShardState {
             AddressRules rules,
             RegistryCounters counters,
             ServiceDirectory services,
+            EurekaIds eurekaIds,
             long epoch) {
 
         this.loop = loop;
@@ -36,7 +37,7 @@ final class ShardState {
         this.counters = counters;
         this.services = services;
 
-        this.claims = new Claims(loop, clock, limits, counters, epoch);
+        this.claims = new Claims(loop, clock, limits, counters, eurekaIds, epoch);
         this.remoteClaims = new RemoteClaims(loop, clock, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);

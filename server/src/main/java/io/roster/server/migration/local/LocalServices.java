@@ -3,9 +3,12 @@
 package io.roster.server.migration.local;
 
 import com.google.common.collect.Streams;
+import com.google.common.math.IntMath;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaMetadata;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
@@ -64,7 +67,7 @@ public final class LocalServices {
     /** The instances that clients and operators have registered, with the effect of overrides and health checks. */
     public static Map<InstanceKey, Instance> originals(List<ClaimView> claims) {
         return byKey(claims.stream()
-                .filter(ClaimView::isNewest)
+                .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
                 .map(ClaimView::effective)
                 .filter(each -> !MigrationMarks.isCopy(each)));
     }
@@ -87,7 +90,9 @@ public final class LocalServices {
     public void check(Instance instance) {
         Limits limits = registry.limits();
         limits.key(instance.key().ip(), instance.key().port(), instance.key().cluster());
-        limits.metadata(instance.metadata());
+        // The metadata that repeats Eureka's fields has its own limit.
+        int more = EurekaMetadata.isIn(instance) ? EurekaFields.MAX_LENGTH : 0;
+        limits.withLengths(IntMath.saturatedAdd(limits.metadataLength(), more)).metadata(instance.metadata());
         limits.checkRules(instance);
     }
 }

@@ -247,6 +247,7 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
                 .getClaimsList()
                 .stream()
                 .filter(claim -> claim.getNewest() || claim.getInstance().containsMetadata(MigrationMarks.MARK))
+                .filter(claim -> !claim.getHiddenByVip())
                 .map(RosterSource::instance);
     }
 

@@ -2,43 +2,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
+import io.roster.server.security.AccessControl;
+import io.roster.server.text.Sentence;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link Catalog} when a request needs it and the registry has changed. A request never gets a catalog that
- * lacks an acknowledged change. Instead, it waits a moment, so that the requests of a busy server share one build.
+ * Keeps the {@link Catalog} up to date. A build reads only the services that have changed. A request waits for one only if
+ * the latest catalog lacks an acknowledged change, and the requests that wait share it.
  *
- * <p>Thread: any. The mutable fields are guarded by this object's monitor, and only the lane builds.
+ * <p>Thread: any. This object's monitor guards the futures, and the other mutable fields are confined to the lane.
  */
 final class Catalogs implements AutoCloseable {
 
-    private static final Purpose BUILDS = new Purpose("eureka-catalog", "builds", 1, 1);
+    private static final Purpose BUILDS = new Purpose("eureka-catalog", "builds", 1, 100);
 
-    /** An unchanged catalog is built again after this time, so that old changes leave its history. */
+    /** Builds also run without requests: a client may know a short-lived instance from another server, and need its end. */
+    private static final long PERIOD_MS = 5_000;
+
+    /** How often old changes leave the delta. */
     private static final long MAX_AGE_MS = 15_000;
 
-    /** After a longer time without a build, instances may have come and gone that clients know from other servers. */
+    /** After a longer time without a build, as in a process pause, the delta is incomplete. */
     private static final long MAX_GAP_MS = 60_000;
 
-    /** The pause after a build is 1 ms for so many services and instances. Builds then take about 1 % of a core. */
-    private static final int BUILT_PER_MS = 10;
-
-    /** Clients wait 5 s for a response. */
-    private static final long MAX_PAUSE_MS = 2_000;
+    /** Deleted instances may use this part of the memory of the registry. */
+    private static final int DELETED_PARTS = 8;
 
     /** More would crowd the commands of clients out of the loops' queues. */
     private static final int SERVICES_AT_ONCE = 500;
@@ -46,36 +49,49 @@ final class Catalogs implements AutoCloseable {
     private final Registry registry;
     private final String namespace;
     private final Lane lane;
+    private final ListedServices services;
 
-    private @Nullable Build latest;
-    private @Nullable CompletableFuture<Catalog> next;
-    private long pausedUntilMs = Long.MIN_VALUE;
+    /** The services that have changed since the latest build began. */
+    private final Set<ServiceName> changed = ConcurrentHashMap.newKeySet();
 
-    private record Build(Catalog catalog, long changes, Lineage lineage, long atMs) {}
+    /** The latest build, which may not have begun yet. */
+    private CompletableFuture<Catalog> latest = new CompletableFuture<>();
 
-    Catalogs(Registry registry, String namespace, Workers workers) {
+    private boolean isQueued;
+
+    /** The namespaces of the latest build. Null if all services must be read again. Guarded like the futures. */
+    private @Nullable Lineage lineage;
+
+    private Catalog catalog;
+    private volatile long agedAtMs;
+
+    Catalogs(Registry registry, AccessControl access, String namespace, Workers workers) {
         this.registry = registry;
         this.namespace = namespace;
         this.lane = workers.open(BUILDS);
+        this.services = new ListedServices(access);
+        this.agedAtMs = registry.nowMs();
+        this.catalog = new Catalog(agedAtMs);
+        registry.onServiceChanged(this::onChanged);
+        access.onChange(this::readAllAgain);
+    }
+
+    void start() {
+        refresh();
+        lane.every(PERIOD_MS, this::refresh);
     }
 
     /** The catalog with every change that this server has applied. */
     synchronized CompletableFuture<Catalog> current() {
-        if (latest != null && isCurrent(latest)) {
-            return CompletableFuture.completedFuture(latest.catalog());
-        }
-        if (next == null) {
-            next = new CompletableFuture<>();
-            long nowMs = registry.nowMs();
-            lane.after(Math.max(pausedUntilMs, nowMs) - nowMs, this::buildNext);
-        }
-        return next;
+        refresh();
+        return latest;
     }
 
-    /** The instances with an ID in an application of the latest catalog, which may be outdated. */
-    List<EurekaInstance> lastKnown(String app, String id) {
-        Build last = latest();
-        return last == null ? List.of() : last.catalog().withId(app, id);
+    /** See {@link ListedServices#whyLeftOut}. */
+    CompletableFuture<Sentence> whyLeftOut(ServiceName service) {
+        return service.namespace().equals(namespace) && service.group().equals(ServiceName.DEFAULT_GROUP)
+                ? current().thenCompose(built -> lane.submit(() -> services.whyLeftOut(service)))
+                : CompletableFuture.completedFuture(Sentence.EMPTY);
     }
 
     @Override
@@ -83,71 +99,80 @@ final class Catalogs implements AutoCloseable {
         lane.close();
     }
 
-    private synchronized @Nullable Build latest() {
-        return latest;
-    }
-
-    private boolean isCurrent(Build build) {
-        return build.changes() == registry.changes()
-                && build.lineage().equals(registry.inheritance().lineage())
-                && registry.nowMs() - build.atMs() < MAX_AGE_MS;
-    }
-
-    private void buildNext() {
-        CompletableFuture<Catalog> waiting = beginBuild();
-        try {
-            Build last = latest();
-            Build build = last != null && isCurrent(last) ? last : build(last);
-            synchronized (this) {
-                latest = build;
-            }
-            waiting.complete(build.catalog());
-        } catch (RuntimeException | Error failure) {
-            waiting.completeExceptionally(failure);
+    private void onChanged(ServiceName service) {
+        if (service.group().equals(ServiceName.DEFAULT_GROUP)
+                && (service.namespace().equals(namespace)
+                        || registry.inheritance()
+                                .lineage()
+                                .withAncestors(namespace)
+                                .contains(service.namespace()))) {
+            changed.add(service.in(namespace));
         }
     }
 
-    /** Requests that come from now on may need changes that this build has already passed. */
-    private synchronized CompletableFuture<Catalog> beginBuild() {
-        CompletableFuture<Catalog> waiting = Objects.requireNonNull(next);
-        next = null;
-        long size = latest == null
-                ? 0
-                : latest.catalog().services.values().stream()
-                        .mapToLong(each -> 1 + each.instances().size())
-                        .sum();
-        pausedUntilMs = registry.nowMs() + Math.min(MAX_PAUSE_MS, size / BUILT_PER_MS);
-        return waiting;
+    private synchronized void readAllAgain() {
+        lineage = null;
     }
 
-    private Build build(@Nullable Build last) {
-        long changes = registry.changes();
-        Lineage lineage = registry.inheritance().lineage();
+    private synchronized void refresh() {
+        boolean isCurrent = changed.isEmpty()
+                && registry.inheritance().lineage().equals(lineage)
+                && registry.nowMs() - agedAtMs < MAX_AGE_MS;
+        if (!isCurrent && !isQueued) {
+            latest = lane.submit(this::buildOrReset);
+            isQueued = !latest.isDone();
+        }
+    }
+
+    private Catalog buildOrReset() {
+        try {
+            return build();
+        } catch (RuntimeException | Error failure) {
+            readAllAgain();
+            throw failure;
+        }
+    }
+
+    private Catalog build() {
+        Set<ServiceName> names = new HashSet<>();
+        Set<String> affected = new HashSet<>();
+        if (begin(names)) {
+            names.addAll(services.names());
+            registry.inheritance()
+                    .names(namespace, ServiceName.DEFAULT_GROUP, null)
+                    .forEachRemaining(names::add);
+            affected.addAll(catalog.applications.keySet());
+        }
+        for (List<ServiceName> part :
+                Iterables.partition(names, Math.max(1, Math.min(names.size(), SERVICES_AT_ONCE)))) {
+            List<ServiceFacts> facts =
+                    Futures.all(part.stream().map(registry::facts).toList()).join();
+            long atMs = registry.histories().wallClockMs();
+            affected.addAll(services.update(
+                    facts.stream().map(each -> new ListedService(each, atMs)).toList(),
+                    registry.inheritance()::exists));
+        }
         long nowMs = registry.nowMs();
-        Map<ServiceName, ListedService> before = last == null ? Map.of() : last.catalog().services;
-        Map<ServiceName, ListedService> services = new LinkedHashMap<>();
-        Iterators.partition(registry.inheritance().names(namespace, ServiceName.DEFAULT_GROUP, null), SERVICES_AT_ONCE)
-                .forEachRemaining(names -> Futures.all(
-                                names.stream().map(registry::facts).toList())
-                        .join()
-                        .forEach(facts -> services.put(facts.service(), listed(facts, before.get(facts.service())))));
-        CatalogHistory history = last == null || nowMs - last.atMs() > MAX_GAP_MS
-                ? CatalogHistory.beginning(nowMs)
-                : last.catalog().history.with(before, services, nowMs);
-        // Changes in other namespaces must not cost the encoded responses.
-        boolean isSame = last != null
-                && nowMs - last.atMs() < MAX_AGE_MS
-                && services.equals(before)
-                && history.equals(last.catalog().history);
-        return last != null && isSame
-                ? new Build(last.catalog(), changes, lineage, last.atMs())
-                : new Build(new Catalog(services, history), changes, lineage, nowMs);
+        if (nowMs - agedAtMs >= MAX_AGE_MS) {
+            catalog = catalog.withoutOldChanges(nowMs - agedAtMs > MAX_GAP_MS, nowMs);
+            agedAtMs = nowMs;
+        }
+        if (!affected.isEmpty()) {
+            catalog = catalog.with(
+                    Maps.asMap(affected, services::application),
+                    registry.limits().memory().registryBytes() / DELETED_PARTS,
+                    nowMs);
+        }
+        return catalog;
     }
 
-    private ListedService listed(ServiceFacts facts, @Nullable ListedService before) {
-        long revision = registry.snapshot(facts.source().service()).revision();
-        return before != null && before.isBuiltFrom(facts, revision)
-                ? before
-                : new ListedService(facts, revision, registry.histories().wallClockMs());
+    /** Takes the changed services; later changes need the next build. Returns whether all services must be read. */
+    private synchronized boolean begin(Set<ServiceName> names) {
+        isQueued = false;
+        names.addAll(changed);
+        names.forEach(changed::remove);
+        Lineage before = lineage;
+        lineage = registry.inheritance().lineage();
+        return !lineage.equals(before);
     }
 }

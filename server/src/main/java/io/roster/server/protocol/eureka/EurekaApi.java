@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import com.google.common.base.CharMatcher;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.authentication.ApiToken;
+import io.roster.server.security.authentication.Authenticator;
+import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.HttpError;
@@ -12,7 +14,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Credentials and errors in Eureka's API. Its clients know only Basic authentication, so a token is sent as the password. */
-final class EurekaApi implements HttpApi {
+record EurekaApi(Authenticator authenticator) implements HttpApi {
+
+    /** Has the reason of an error without a body. */
+    private static final String REASON_HEADER = "X-Roster-Error";
+
+    private static final Pattern EDIT = Pattern.compile("/apps/[^/]++/[^/]++/(status|metadata)$");
 
     /** The header of a JWT is a JSON object, and begins with these characters in base64. */
     private static final Pattern JWT = Pattern.compile("eyJ[\\w-]++\\.[\\w-]++\\.[\\w-]++");
@@ -27,13 +34,14 @@ final class EurekaApi implements HttpApi {
         if (error.status() == 401) {
             exchange.setHeader("WWW-Authenticate", "Basic realm=\"Roster\", charset=\"UTF-8\"");
         }
-        // Spring's client parses the response to a heartbeat or lookup, and would log that failure instead of the
-        // status.
-        if (EurekaFormat.acceptedBy(exchange) == EurekaFormat.JSON
-                && !exchange.method().equals("POST")) {
-            exchange.empty(error.status());
+        String reason = CharMatcher.javaIsoControl().replaceFrom(Text.shortened(error.text()), '?');
+        if (mayHaveBody(exchange, error)) {
+            exchange.text(error.status(), reason + '\n');
         } else {
-            exchange.text(error.status(), error.text() + '\n');
+            exchange.setHeader(
+                    REASON_HEADER,
+                    CharMatcher.ascii().negate().replaceFrom(reason, '?').strip());
+            exchange.empty(error.status());
         }
     }
 
@@ -55,9 +63,20 @@ final class EurekaApi implements HttpApi {
         if (basic == null) {
             return HttpApi.super.token(exchange);
         }
-        return basic.password().startsWith(ApiToken.PREFIX)
+        return authenticator.isApiToken(basic.password())
                         || JWT.matcher(basic.password()).matches()
                 ? basic.password()
                 : null;
+    }
+
+    /**
+     * Clients parse the body of a lookup in JSON, and that of a heartbeat whatever they accept. If that fails, they miss the
+     * status, and do not register again.
+     */
+    private static boolean mayHaveBody(Exchange exchange, HttpError error) {
+        boolean isEdit = EDIT.matcher(exchange.path()).find();
+        boolean isHeartbeat = exchange.method().equals("PUT") && !isEdit;
+        return exchange.method().equals("POST")
+                || (!isHeartbeat && error.status() != 404 && EurekaFormat.acceptedBy(exchange) != EurekaFormat.JSON);
     }
 }

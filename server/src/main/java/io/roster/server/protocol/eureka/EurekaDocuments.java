@@ -2,179 +2,190 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Collections2;
-import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Multiset;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import io.roster.server.core.model.AddressRules;
+import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaFields.Port;
+import io.roster.server.core.model.EurekaMetadata;
+import io.roster.server.core.model.EurekaState;
+import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import java.util.Collection;
+import io.roster.server.core.model.Zones;
+import io.roster.server.text.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** The documents of Eureka's responses. The fields of an instance are made only when it is written. Thread: any. */
+/** Encodes instances with the fields of Eureka's responses. Thread: any. */
 record EurekaDocuments(EurekaFormat format, Limits limits) {
 
-    /** No list has this hash, so a client that gets it fetches the whole list. */
-    private static final String NO_HASH = "RELOAD_1_";
+    static final String AMAZON = "Amazon";
 
-    private static final int DEFAULT_PORT = 80;
-    private static final int DEFAULT_SECURE_PORT = 443;
+    private static final Port NO_PORT = new Port(80, false);
+    private static final Port NO_SECURE_PORT = new Port(443, false);
 
-    /** Java clients need the class before the other fields. */
-    private static final Map<String, String> DATA_CENTER =
-            ImmutableMap.of("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name", "MyOwn");
-
-    Map<String, ?> applications(Collection<ListedApplication> applications) {
-        return applications(hash(applications), elements(applications));
+    byte[] instance(EurekaInstance instance) {
+        return format.bytes(Map.of("instance", element(instance)));
     }
 
-    /** The document of a list with a gap where its {@link #elements} belong. */
-    Map<String, ?> frame(Collection<ListedApplication> applications) {
-        return applications(hash(applications), List.of());
+    /** Consecutive pieces of applications, as they stand in a document. */
+    byte[] pieces(List<ApplicationElement.Piece> pieces, boolean beginsList) {
+        List<byte[]> bytes = new ArrayList<>();
+        for (ApplicationElement.Piece piece : pieces) {
+            EurekaFormat.Frame frame = format.application(piece.application());
+            String separator = beginsList && bytes.isEmpty() ? "" : format.separator;
+            bytes.add((piece.isFirst() ? separator + frame.start() : separator).getBytes(StandardCharsets.UTF_8));
+            bytes.add(format.elements("instance", Collections2.transform(piece.instances(), this::element)));
+            bytes.add((piece.isLast() ? frame.end() : "").getBytes(StandardCharsets.UTF_8));
+        }
+        return Bytes.concat(bytes.toArray(byte[][]::new));
     }
 
-    Collection<?> elements(Collection<ListedApplication> applications) {
-        return applications.stream()
-                .map(each -> application(each.name(), each.instances().values(), any -> "ADDED"))
-                .toList();
-    }
-
-    /** The changed instances in their present state, and the hash of the whole list. */
-    Map<String, ?> delta(Stream<EurekaInstance> changed, Map<String, ListedApplication> whole) {
-        Map<String, List<EurekaInstance>> byApplication =
-                changed.collect(Collectors.groupingBy(EurekaInstance::application, TreeMap::new, Collectors.toList()));
-        return applications(
-                hash(whole.values()),
-                Collections2.transform(
-                        byApplication.entrySet(),
-                        each -> changes(each.getKey(), each.getValue(), whole.get(each.getKey()))));
-    }
-
-    private Map<String, ?> changes(String name, List<EurekaInstance> changed, @Nullable ListedApplication now) {
-        Map<String, EurekaInstance> present = now == null ? Map.of() : now.instances();
-        return application(
-                name,
-                EurekaInstance.byId(changed.stream().map(each -> present.getOrDefault(each.id(), each)))
-                        .values(),
-                each -> present.containsKey(each.id()) ? "MODIFIED" : "DELETED");
-    }
-
-    /** The delta for a client that needs the whole list. */
-    Map<String, ?> reload() {
-        return applications(NO_HASH, List.of());
-    }
-
-    Map<String, ?> application(String name, Collection<EurekaInstance> instances) {
-        return Map.of("application", application(name, instances, each -> "ADDED"));
-    }
-
-    Map<String, ?> instance(EurekaInstance instance) {
-        return Map.of("instance", fields(instance, "ADDED"));
-    }
-
-    private static Map<String, ?> applications(String hash, Collection<?> applications) {
-        // The Python client ignores a delta with the version of its last one, which may have come from any member.
-        int version = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        return Map.of(
-                "applications",
-                ImmutableMap.of(
-                        "versions__delta",
-                        Integer.toString(version),
-                        "apps__hashcode",
-                        hash,
-                        "application",
-                        applications));
-    }
-
-    private Map<String, ?> application(
-            String name, Collection<EurekaInstance> instances, Function<EurekaInstance, String> action) {
-        return ImmutableMap.of(
-                "name", name, "instance", Collections2.transform(instances, each -> fields(each, action.apply(each))));
-    }
-
-    /** Eureka's hash only counts the instances in each state, in alphabetical order: {@code DOWN_1_UP_5_}. */
-    private static String hash(Collection<ListedApplication> applications) {
-        Multiset<EurekaStatus> counts = EnumMultiset.create(EurekaStatus.class);
-        applications.forEach(
-                application -> application.instances().values().forEach(each -> counts.add(each.status())));
-        return counts.elementSet().stream()
-                .map(each -> each.name() + '_' + counts.count(each) + '_')
-                .sorted()
-                .collect(Collectors.joining());
-    }
-
-    private Map<String, Object> fields(EurekaInstance instance, String action) {
-        Map<String, String> stored = instance.values().metadata();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("instanceId", instance.id());
-        fields.put("hostName", instance.hostName());
-        fields.put("app", instance.application());
-        fields.put("ipAddr", instance.values().key().ip());
-        fields.put("status", instance.status().name());
-        fields.put(
+    private Map<String, Object> element(EurekaInstance instance) {
+        Instance values = instance.values();
+        EurekaFields fields = Objects.requireNonNullElseGet(values.eureka(), () -> ofOtherProtocol(instance));
+        String sentIp = Objects.requireNonNullElse(values.sentIp(), values.key().ip());
+        // An address rule also corrects a host name that is the address.
+        String hostName = fields.hostName().equals(sentIp) ? inUrl(values.key().ip()) : fields.hostName();
+        Map<String, Object> element = new LinkedHashMap<>();
+        element.put("instanceId", instance.id());
+        element.put("hostName", hostName);
+        element.put("app", instance.app());
+        element.put(
+                "ipAddr",
+                AddressRules.isListedByHostName(values) ? sentIp : values.key().ip());
+        element.put("status", instance.status().name());
+        element.put(
                 format.overrideField,
-                EurekaStatus.of(stored.get(EurekaMetadata.OVERRIDDEN_STATUS)).name());
-        addPorts(instance, fields);
-        fields.put("countryId", 1);
-        fields.put("dataCenterInfo", DATA_CENTER);
-        HeartbeatLimits lease = limits.heartbeatsOf(instance.values());
-        fields.put(
+                override(fields.state(), instance.status()).name());
+        element.put("port", port(fields.port()));
+        element.put("securePort", port(fields.securePort()));
+        element.put("countryId", 1);
+        element.put("dataCenterInfo", dataCenter(fields.dataCenter()));
+        element.put(
                 "leaseInfo",
                 ImmutableMap.of(
                         "renewalIntervalInSecs",
-                        lease.intervalMs() / 1_000,
+                        fields.lease().renewalS(),
                         "durationInSecs",
-                        lease.deleteMs() / 1_000));
-        Map<String, String> metadata = new LinkedHashMap<>();
-        instance.metadata().forEach((key, value) -> metadata.put(format.key(key), value));
-        fields.put("metadata", metadata);
-        addUrls(instance, fields);
-        fields.put("vipAddress", instance.service().name());
-        fields.put("secureVipAddress", instance.service().name());
-        fields.put("isCoordinatingDiscoveryServer", "false");
-        String changedAt = Long.toString(EurekaMetadata.number(stored, EurekaMetadata.CHANGED_AT));
-        fields.put("lastUpdatedTimestamp", changedAt);
-        fields.put("lastDirtyTimestamp", changedAt);
-        fields.put("actionType", action);
-        return fields;
+                        fields.lease().durationS()));
+        element.put("metadata", entries(metadata(instance, fields)));
+        element.putAll(strings(instance, fields, hostName));
+        element.put("isCoordinatingDiscoveryServer", "false");
+        element.put("lastUpdatedTimestamp", Long.toString(instance.changedAtMs()));
+        element.put("lastDirtyTimestamp", Long.toString(instance.changedAtMs()));
+        element.put("actionType", instance.action().name());
+        return element;
     }
 
-    private static void addPorts(EurekaInstance instance, Map<String, Object> fields) {
-        int port = instance.values().key().port();
-        if (!instance.isSecure()) {
-            fields.put("port", port(port, true));
-            fields.put("securePort", port(DEFAULT_SECURE_PORT, false));
-            return;
+    /** Monitoring tools need a health URL, so it gets that of Spring Boot, with the metadata that Spring Boot Admin reads. */
+    private EurekaFields ofOtherProtocol(EurekaInstance instance) {
+        InstanceKey key = instance.values().key();
+        Map<String, String> metadata = instance.values().metadata();
+        boolean isSecure = Boolean.parseBoolean(metadata.get(EurekaMetadata.SECURE));
+        Port port = new Port(key.port(), true);
+        int managementPort =
+                Objects.requireNonNullElse(Ints.tryParse(metadata.getOrDefault("management.port", "")), key.port());
+        String path = CharMatcher.is('/').trimFrom(metadata.getOrDefault("management.context-path", "actuator"));
+        String actuator =
+                EurekaMetadata.origin(isSecure, inUrl(key.ip()), managementPort) + (path.isEmpty() ? "" : '/' + path);
+        HeartbeatLimits lease = limits.heartbeatsOf(instance.values());
+        return new EurekaFields(
+                instance.app(),
+                instance.id(),
+                inUrl(key.ip()),
+                isSecure ? NO_PORT : port,
+                isSecure ? port : NO_SECURE_PORT,
+                new EurekaFields.LeaseInfo((int) (lease.intervalMs() / 1_000), (int) (lease.deleteMs() / 1_000)),
+                EurekaFields.DataCenter.OWN,
+                Map.of("healthCheckUrl", actuator + "/health", "statusPageUrl", actuator + "/info"),
+                Set.of(),
+                EurekaFields.Services.UNKNOWN,
+                EurekaState.of(instance.status(), null, 0));
+    }
+
+    /** Clients put a host name into URLs as it is, so an IPv6 address needs brackets. */
+    private static String inUrl(String ip) {
+        return Text.host(Text.address(ip, 0));
+    }
+
+    /** Some gateways prefer the override to the status, so UP is not shown while Roster keeps calls away. */
+    private static EurekaStatus override(EurekaState state, EurekaStatus listed) {
+        EurekaStatus override = state.override();
+        return override == null || (override == EurekaStatus.UP && listed != state.status())
+                ? EurekaStatus.UNKNOWN
+                : override;
+    }
+
+    private static Map<String, ?> port(Port port) {
+        return ImmutableMap.of("$", port.number(), "@enabled", Boolean.toString(port.isEnabled()));
+    }
+
+    /** Java clients need the class before the other fields. */
+    private Map<String, ?> dataCenter(EurekaFields.DataCenter dataCenter) {
+        return dataCenter.name().equals(AMAZON)
+                ? ImmutableMap.of(
+                        "@class",
+                        "com.netflix.appinfo.AmazonInfo",
+                        "name",
+                        AMAZON,
+                        "metadata",
+                        entries(dataCenter.metadata()))
+                : ImmutableMap.of(
+                        "@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name", dataCenter.name());
+    }
+
+    /** Java clients would read "@class" as the name of a class. */
+    private Map<String, String> entries(Map<String, String> metadata) {
+        Map<String, String> entries = new TreeMap<>();
+        metadata.forEach((key, value) -> {
+            if (!key.isEmpty() && !key.equals("@class")) {
+                entries.put(format.key(key), value);
+            }
+        });
+        return entries;
+    }
+
+    private static Map<String, String> metadata(EurekaInstance instance, EurekaFields fields) {
+        Map<String, String> shown = EurekaMetadata.withoutFields(instance.values());
+        shown.keySet().removeAll(fields.addedKeys());
+        if (AddressRules.isListedByHostName(instance.values())) {
+            shown.remove(AddressRules.REGISTERED);
         }
-        long plain = EurekaMetadata.number(instance.values().metadata(), EurekaMetadata.PLAIN_PORT);
-        fields.put("port", plain > 0 && plain <= 65_535 ? port((int) plain, true) : port(DEFAULT_PORT, false));
-        fields.put("securePort", port(port, true));
-    }
-
-    private static Map<String, ?> port(int number, boolean isEnabled) {
-        return ImmutableMap.of("$", number, "@enabled", Boolean.toString(isEnabled));
+        if (!instance.zone().isEmpty()
+                && !instance.zone().equals(fields.dataCenter().metadata().get("availability-zone"))) {
+            shown.put(Zones.KEY, instance.zone());
+        }
+        return shown;
     }
 
     /** Some clients call the home page's address, so every instance has one. */
-    private static void addUrls(EurekaInstance instance, Map<String, Object> fields) {
-        String origin = EurekaMetadata.origin(
-                instance.isSecure(),
-                instance.hostName(),
-                instance.values().key().port());
-        fields.put("homePageUrl", origin + '/');
-        for (String field : EurekaMetadata.URLS) {
-            String url = instance.values().metadata().get(EurekaMetadata.PREFIX + field);
-            if (url != null) {
-                fields.put(field, url.startsWith("/") ? origin + url : url);
-            }
+    private static Map<String, String> strings(EurekaInstance instance, EurekaFields fields, String hostName) {
+        Map<String, String> strings = new TreeMap<>(fields.strings());
+        if (!hostName.equals(fields.hostName())) {
+            EurekaMetadata.URLS.forEach(field -> strings.computeIfPresent(
+                    field, (same, url) -> url.replace("://" + fields.hostName() + ':', "://" + hostName + ':')));
         }
+        boolean isSecure = fields.securePort().isEnabled();
+        strings.computeIfAbsent(
+                "homePageUrl",
+                field -> EurekaMetadata.origin(
+                                isSecure, hostName, (isSecure ? fields.securePort() : fields.port()).number())
+                        + '/');
+        strings.compute(EurekaInstance.VIP, (field, registered) -> instance.vipAddress(field));
+        strings.compute(EurekaInstance.SECURE_VIP, (field, registered) -> instance.vipAddress(field));
+        return strings;
     }
 }

@@ -17,31 +17,31 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The encodings of a document, which is a tree of maps, iterables and plain values in the form of Eureka's JSON. Thread:
  * any.
  */
 enum EurekaFormat {
-    JSON("application/json", "overriddenStatus", ",", "]}}"),
-    XML("application/xml", "overriddenstatus", "", "</applications>");
+    JSON("application/json", "overriddenStatus", ","),
+    XML("application/xml", "overriddenstatus", "");
 
     final String contentType;
 
     /** The one field that the two formats spell differently. */
     final String overrideField;
 
-    /** What stands between two applications of a list. */
+    /** What stands between two elements of a list. */
     final String separator;
 
-    /** What follows the last application of a list. */
-    final String listEnd;
+    /** What stands before and after some elements. */
+    record Frame(String start, String end) {}
 
-    EurekaFormat(String contentType, String overrideField, String separator, String listEnd) {
+    EurekaFormat(String contentType, String overrideField, String separator) {
         this.contentType = contentType;
         this.overrideField = overrideField;
         this.separator = separator;
-        this.listEnd = listEnd;
     }
 
     /** As in Eureka, a client gets XML unless it asks for JSON. */
@@ -52,6 +52,36 @@ enum EurekaFormat {
     /** The name that a metadata key has in a document. */
     String key(String metadataKey) {
         return this == JSON ? metadataKey : XmlNames.encode(metadataKey);
+    }
+
+    /** The frame of the applications of a list. */
+    Frame list(String hash) {
+        // The Python client ignores a delta with the version of its last one, which may have come from any member.
+        int version = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+        return this == JSON
+                ? new Frame(
+                        "{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hash
+                                + "\",\"application\":[",
+                        "]}}")
+                : new Frame(
+                        "<applications><versions__delta>" + version + "</versions__delta><apps__hashcode>" + hash
+                                + "</apps__hashcode>",
+                        "</applications>");
+    }
+
+    /** The frame of a document that is one application. */
+    Frame single() {
+        return this == JSON ? new Frame("{\"application\":", "}") : new Frame("", "");
+    }
+
+    /** The frame of the instances of an application. */
+    Frame application(String name) {
+        return this == JSON
+                ? new Frame(
+                        "{\"name\":" + new String(Json.bytes(name), StandardCharsets.UTF_8) + ",\"instance\":[", "]}")
+                : new Frame(
+                        "<application><name>" + XmlEscapers.xmlContentEscaper().escape(name) + "</name>",
+                        "</application>");
     }
 
     byte[] bytes(Map<String, ?> document) {
@@ -74,7 +104,7 @@ enum EurekaFormat {
     }
 
     /** Writes a document and leaves the stream open. */
-    void write(Map<String, ?> document, OutputStream target) throws IOException {
+    private void write(Map<String, ?> document, OutputStream target) throws IOException {
         if (this == JSON) {
             Json.write(document, target);
             return;

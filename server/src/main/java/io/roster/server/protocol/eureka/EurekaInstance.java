@@ -2,99 +2,95 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
-import com.google.common.collect.ImmutableSortedMap;
+import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.Listing;
-import io.roster.server.core.model.ServiceFacts;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.model.Zones;
-import io.roster.server.text.Text;
+import io.roster.server.security.principal.Principal;
+import io.roster.server.security.principal.Role;
 import java.util.Comparator;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An instance of any protocol as a Eureka client sees it. Immutable.
  *
+ * @param services those that have it, that of its application first
  * @param values with the effect of overrides and drains
  * @param zone empty if it has none
  */
-record EurekaInstance(ServiceName service, Instance values, String zone, EurekaStatus status) {
+record EurekaInstance(
+        String app,
+        String id,
+        List<ServiceName> services,
+        Instance values,
+        String zone,
+        EurekaStatus status,
+        Action action) {
 
-    /** Null if the consumer of the listing must not see the instance. */
-    static @Nullable EurekaInstance of(ServiceFacts facts, Listing.Entry entry) {
-        Instance values = entry.facts().effective();
-        EurekaStatus reported = EurekaMetadata.status(values.metadata());
-        EurekaStatus status = switch (entry.reason()) {
-            case DRAINED, DISABLED_BY_OVERRIDE, ZERO_WEIGHT -> EurekaStatus.OUT_OF_SERVICE;
-            case DISABLED -> reported == EurekaStatus.STARTING ? reported : EurekaStatus.OUT_OF_SERVICE;
-            default -> ofListed(entry.seen(), reported);
-        };
-        return status == null ? null : new EurekaInstance(facts.service(), values, facts.zoneOf(entry.facts()), status);
+    static final String VIP = "vipAddress";
+    static final String SECURE_VIP = "secureVipAddress";
+
+    /** A client holds one instance for each ID. It gets the one that this order puts last. */
+    static final Comparator<EurekaInstance> PRECEDENCE =
+            Comparator.comparingLong(EurekaInstance::changedAtMs).thenComparing(each -> each.status == EurekaStatus.UP);
+
+    /** How often a document repeats the name and the address of an instance, at most, in bytes for each character. */
+    private static final int REPEATS = 12;
+
+    /** What a client must do with an instance. In a whole list, all are added. */
+    enum Action {
+        ADDED,
+        MODIFIED,
+        DELETED
     }
 
-    private static @Nullable EurekaStatus ofListed(@Nullable Instance seen, EurekaStatus reported) {
-        if (seen == null) {
-            return null;
-        } else if (seen.isHealthy()) {
-            return EurekaStatus.UP;
+    EurekaInstance as(Action other) {
+        return new EurekaInstance(app, id, services, values, zone, status, other);
+    }
+
+    /** 0 for an instance of another protocol. */
+    long changedAtMs() {
+        EurekaFields fields = values.eureka();
+        return fields == null ? 0 : fields.state().changedAtMs();
+    }
+
+    /** Its memory. Its encoded size is at most a few times that. */
+    long weight() {
+        return MemoryLimits.of(values)
+                + (long) REPEATS * (app.length() + values.key().ip().length());
+    }
+
+    boolean isReadableBy(Principal principal) {
+        return services.stream().anyMatch(each -> principal.may(Role.READ, each));
+    }
+
+    /**
+     * The registered {@link #VIP} or {@link #SECURE_VIP}. Permissions cover services, so a name is left out while the
+     * instance is not listed in its service.
+     */
+    @Nullable
+    String vipAddress(String field) {
+        EurekaFields fields = values.eureka();
+        if (fields == null || fields.isPartial()) {
+            return EurekaNames.of(services.get(0));
         }
-        return reported == EurekaStatus.UNKNOWN ? reported : EurekaStatus.DOWN;
-    }
-
-    /** A client holds one instance for each ID. An address in two clusters must not hide its healthy registration. */
-    static Map<String, EurekaInstance> byId(Stream<EurekaInstance> instances) {
-        return instances.collect(ImmutableSortedMap.toImmutableSortedMap(
-                Comparator.naturalOrder(),
-                EurekaInstance::id,
-                each -> each,
-                (first, other) -> first.status() == EurekaStatus.UP ? first : other));
-    }
-
-    /** Eureka's names are in upper case. */
-    static String applicationOf(String name) {
-        return name.toUpperCase(Locale.ROOT);
-    }
-
-    String application() {
-        return applicationOf(service.name());
-    }
-
-    /** An instance of another protocol gets an ID in the form that Spring uses. */
-    String id() {
-        String own = values.metadata().get(EurekaMetadata.ID);
-        return own != null
-                ? own
-                : values.key().ip() + ':' + service.name() + ':' + values.key().port();
-    }
-
-    /** Clients put it into URLs as it is, so an IPv6 address needs brackets. */
-    String hostName() {
-        String own = values.metadata().get(EurekaMetadata.HOST_NAME);
-        return own != null ? own : Text.host(Text.address(values.key().ip(), 0));
-    }
-
-    boolean isSecure() {
-        Map<String, String> metadata = values.metadata();
-        return metadata.containsKey(EurekaMetadata.ID)
-                ? metadata.containsKey(EurekaMetadata.PLAIN_PORT)
-                : Boolean.parseBoolean(metadata.get(EurekaMetadata.SECURE));
-    }
-
-    /** The metadata without the entries that are fields in Eureka. */
-    Map<String, String> metadata() {
-        Map<String, String> shown = new TreeMap<>(values.metadata());
-        if (shown.containsKey(EurekaMetadata.PLAIN_PORT)) {
-            shown.remove(EurekaMetadata.SECURE);
+        String registered = fields.strings().get(field);
+        if (registered == null || services.size() == fields.services().names().size()) {
+            return registered;
         }
-        // Java clients would read "@class" as the name of a class.
-        shown.keySet().removeIf(key -> EurekaMetadata.isField(key) || key.isEmpty() || key.equals("@class"));
-        if (!zone.isEmpty()) {
-            shown.put(Zones.KEY, zone);
-        }
-        return shown;
+        List<String> listed =
+                services.stream().map(EurekaNames::of).map(EurekaNames::folded).toList();
+        return EurekaNames.split(registered).stream()
+                .filter(each -> listed.contains(EurekaNames.folded(each)))
+                .collect(Collectors.joining(","));
+    }
+
+    boolean hasVipAddress(String field, String folded) {
+        return EurekaNames.split(vipAddress(field)).stream()
+                .map(EurekaNames::folded)
+                .anyMatch(folded::equals);
     }
 }

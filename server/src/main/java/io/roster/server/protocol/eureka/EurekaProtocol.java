@@ -9,12 +9,14 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ReadIndex;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.Sentence;
 import io.roster.server.transport.StaleReads;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
@@ -22,6 +24,7 @@ import io.roster.server.transport.http.RequestCall;
 import io.roster.server.transport.http.Router;
 import io.roster.server.worker.Workers;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Serves Eureka's REST API for one namespace. Thread: any. */
 public final class EurekaProtocol implements Feature {
@@ -44,7 +47,7 @@ public final class EurekaProtocol implements Feature {
     private final LookupCalls lookups;
     private final LeaseCalls leases;
     private final EditCalls edits;
-    private final HttpApi api = new EurekaApi();
+    private final HttpApi api;
 
     public EurekaProtocol(
             String namespace,
@@ -61,8 +64,9 @@ public final class EurekaProtocol implements Feature {
         this.usages = clients.usages();
         this.startupGrace = startupGrace;
         this.readIndex = readIndex;
-        this.catalogs = new Catalogs(registry, namespace, workers);
-        var registrations = new EurekaRegistrations(commands, clients, catalogs);
+        this.catalogs = new Catalogs(registry, access, namespace, workers);
+        this.api = new EurekaApi(access.authenticator());
+        var registrations = new EurekaRegistrations(commands, clients, namespace);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
         this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
         this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations, clients.reconnects());
@@ -75,37 +79,13 @@ public final class EurekaProtocol implements Feature {
     public void addRoutes(Router router) {
         // A client whose ID has a slash gets 404 for its heartbeats and registers again instead, as in Eureka.
         router.unknownBelow('/' + NAME, api);
-        read(router, "/apps", lookups::all);
-        read(router, "/apps/delta", lookups::delta);
-        read(router, "/apps/{app}", exchange -> lookups.application(exchange, app(exchange)));
-        read(router, "/apps/{app}/{id}", exchange -> lookups.instance(exchange, app(exchange), id(exchange)));
-        read(router, "/instances/{id}", exchange -> lookups.instance(exchange, null, id(exchange)));
-        read(router, "/vips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
-        read(router, "/svips/{app}", exchange -> lookups.vip(exchange, app(exchange)));
-        write(router, "POST", "/apps/{app}", exchange -> leases.register(exchange, app(exchange)));
-        // Most requests are heartbeats, and a change of threads would cost more than their work.
-        router.addShort(
-                "PUT",
-                '/' + NAME + "/apps/{app}/{id}",
-                api,
-                Permission.WRITE,
-                writing(exchange -> leases.renew(exchange, app(exchange), id(exchange))));
-        write(router, "DELETE", "/apps/{app}/{id}", exchange -> leases.cancel(exchange, app(exchange), id(exchange)));
-        write(
-                router,
-                "PUT",
-                "/apps/{app}/{id}/status",
-                exchange -> edits.overrideStatus(exchange, app(exchange), id(exchange)));
-        write(
-                router,
-                "DELETE",
-                "/apps/{app}/{id}/status",
-                exchange -> edits.removeOverride(exchange, app(exchange), id(exchange)));
-        write(
-                router,
-                "PUT",
-                "/apps/{app}/{id}/metadata",
-                exchange -> edits.updateMetadata(exchange, app(exchange), id(exchange)));
+        addRoutes(router, "/eureka");
+        addRoutes(router, "/eureka/v2");
+    }
+
+    @Override
+    public void start() {
+        catalogs.start();
     }
 
     @Override
@@ -113,9 +93,55 @@ public final class EurekaProtocol implements Feature {
         catalogs.close();
     }
 
+    /** Why Eureka's clients do not get the instances of a service in their namespace; empty if they do. */
+    public CompletableFuture<Sentence> whyLeftOut(ServiceName service) {
+        return catalogs.whyLeftOut(service);
+    }
+
+    private void addRoutes(Router router, String base) {
+        read(router, base + "/apps", lookups::all);
+        read(router, base + "/apps/delta", lookups::delta);
+        read(router, base + "/apps/{app}", exchange -> lookups.application(exchange, app(exchange)));
+        read(router, base + "/apps/{app}/{id}", exchange -> lookups.instance(exchange, app(exchange), id(exchange)));
+        read(router, base + "/instances/{id}", exchange -> lookups.instance(exchange, null, id(exchange)));
+        read(router, base + "/vips/{app}", exchange -> lookups.vip(exchange, EurekaInstance.VIP, app(exchange)));
+        read(
+                router,
+                base + "/svips/{app}",
+                exchange -> lookups.vip(exchange, EurekaInstance.SECURE_VIP, app(exchange)));
+        write(router, "POST", base + "/apps/{app}", exchange -> leases.register(exchange, app(exchange)));
+        // Most requests are heartbeats, and a change of threads would cost more than their work.
+        router.addShort(
+                "PUT",
+                base + "/apps/{app}/{id}",
+                api,
+                Permission.WRITE,
+                writing(exchange -> leases.renew(exchange, app(exchange), id(exchange))));
+        write(
+                router,
+                "DELETE",
+                base + "/apps/{app}/{id}",
+                exchange -> leases.cancel(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "PUT",
+                base + "/apps/{app}/{id}/status",
+                exchange -> edits.overrideStatus(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "DELETE",
+                base + "/apps/{app}/{id}/status",
+                exchange -> edits.removeOverride(exchange, app(exchange), id(exchange)));
+        write(
+                router,
+                "PUT",
+                base + "/apps/{app}/{id}/metadata",
+                exchange -> edits.updateMetadata(exchange, app(exchange), id(exchange)));
+    }
+
     /** A client replaces its whole list with a response. After an error, it keeps its list and tries another server. */
     private void read(Router router, String path, RequestCall call) {
-        router.add("GET", '/' + NAME + path, api, Permission.READ_ANY, exchange -> {
+        router.add("GET", path, api, Permission.READ_ANY, exchange -> {
             usages.countRequest(exchange.caller().authenticatedName());
             startupGrace.checkCaughtUp();
             if (startupGrace.mayMissInstances()) {
@@ -129,7 +155,7 @@ public final class EurekaProtocol implements Feature {
     }
 
     private void write(Router router, String method, String path, RequestCall call) {
-        router.add(method, '/' + NAME + path, api, Permission.WRITE, writing(call));
+        router.add(method, path, api, Permission.WRITE, writing(call));
     }
 
     /** The call authorizes its services when it knows them. */

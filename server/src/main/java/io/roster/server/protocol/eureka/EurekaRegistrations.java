@@ -6,125 +6,170 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.command.ClaimKey;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
+import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
-import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaMetadata;
+import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
-import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
-import io.roster.server.transport.http.HttpError;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
- * Finds and stores the registrations of Eureka's clients. Each belongs to its own address, like other instances with
- * heartbeats, but requests name only its application and its ID. The catalog has the address of each ID on every member.
- * Thread: any.
+ * Finds, stores and removes the registrations of Eureka's clients. An instance has one in each of its services. Each belongs
+ * to its own address, like other instances with heartbeats. Thread: any.
  */
 final class EurekaRegistrations {
 
     private final Registry registry;
     private final AuthorizedRegistry commands;
     private final ClientManager clients;
-    private final Catalogs catalogs;
+    private final String namespace;
+    private final Turns turns = new Turns();
 
-    EurekaRegistrations(AuthorizedRegistry commands, ClientManager clients, Catalogs catalogs) {
+    EurekaRegistrations(AuthorizedRegistry commands, ClientManager clients, String namespace) {
         this.registry = commands.registry();
         this.commands = commands;
         this.clients = clients;
-        this.catalogs = catalogs;
+        this.namespace = namespace;
     }
 
-    static HttpError notRegistered(String id) {
-        return HttpError.of(404, "Instance " + id + " is not registered.");
+    static RegistryException notRegistered(String id) {
+        return RegistryException.notFound("No Eureka client has registered instance " + id + '.');
     }
 
-    static ClaimKey claim(Registration registration) {
-        return new ClaimKey(registration.client().id(), registration.instance().key());
+    static EurekaFields fields(Registration registration) {
+        return Objects.requireNonNull(registration.instance().eureka());
     }
 
-    /** Whether a Eureka client has registered it under this application and ID. */
-    static boolean isNamed(Registration registration, String app, String id) {
-        Map<String, String> metadata = registration.instance().metadata();
-        return id.equals(metadata.get(EurekaMetadata.ID))
-                && app.equalsIgnoreCase(metadata.getOrDefault(
-                        EurekaMetadata.APP, registration.service().name()))
-                && registration.isLeased()
-                && !MigrationMarks.isCopy(registration.instance());
-    }
-
-    /**
-     * The present registrations of an instance, one for each of its services. Only an instance that the latest catalog
-     * lacks must wait for a new one, so heartbeats do not.
-     */
-    CompletableFuture<List<Registration>> find(
-            Exchange exchange, String app, String id, Predicate<Registration> isMeant) {
-        Function<List<EurekaInstance>, List<Registration>> present = listed -> listed.stream()
-                .flatMap(each -> at(exchange, each.service(), each.values().key(), app, id).stream())
-                .filter(isMeant)
-                .distinct()
-                .toList();
-        List<Registration> known = present.apply(catalogs.lastKnown(app, id));
-        return known.isEmpty()
-                ? catalogs.current().thenApply(catalog -> present.apply(catalog.withId(app, id)))
-                : CompletableFuture.completedFuture(known);
-    }
-
-    /**
-     * The registration of an instance at a listed address in one of its services, and those in its further services that
-     * the user may write. The client of the address has them all, also before a catalog shows them.
-     */
-    List<Registration> at(Exchange exchange, ServiceName service, InstanceKey listed, String app, String id) {
-        Client client = clients.find(registry.instanceNames()
-                .leased(service, listed, exchange.from())
-                .clientId());
-        if (client == null || !commands.access().readable(exchange.caller()).test(service)) {
-            return List.of();
+    /** Of the registrations of an instance, the newest first, those of its latest version: one for each service. */
+    static List<Registration> latest(List<Registration> all) {
+        if (all.size() == 1) {
+            return all;
         }
-        Predicate<ServiceName> writable = commands.access().permitted(exchange.caller(), Role.WRITE);
-        List<Registration> found = client.registrations().stream()
-                .map(Registration.class::cast)
-                .filter(each ->
-                        isNamed(each, app, id) && (each.service().equals(service) || writable.test(each.service())))
+        EurekaFields newest = fields(all.get(0));
+        Set<ServiceName> seen = new HashSet<>();
+        return all.stream()
+                .filter(each -> newest.isPartial()
+                        || newest.services().names().contains(each.service().name()))
+                .filter(each -> seen.add(each.service()))
                 .toList();
-        return found.stream().anyMatch(each -> each.service().equals(service)) ? found : List.of();
+    }
+
+    /** Runs a change of an instance after the earlier ones of the same instance, or of one of these addresses. */
+    <T> CompletableFuture<T> inTurn(
+            Exchange exchange,
+            String app,
+            String id,
+            List<InstanceKey> addresses,
+            Supplier<CompletableFuture<T>> change) {
+        Set<String> subjects = new HashSet<>(Set.of(EurekaNames.folded(app) + '/' + id));
+        addresses.forEach(each -> subjects.add(each.toString()));
+        return turns.run(subjects, exchange::continueLater, change);
+    }
+
+    /** The registrations of an instance in the services on which the user has a role, the newest first. */
+    List<Registration> permitted(Exchange exchange, Role role, String app, String id) {
+        Predicate<ServiceName> isPermitted = commands.access().permitted(exchange.caller(), role);
+        return registry.eurekaIds().find(app, id).stream()
+                .filter(each -> each.service().namespace().equals(namespace)
+                        && each.service().group().equals(ServiceName.DEFAULT_GROUP)
+                        && isPermitted.test(each.service()))
+                .toList();
+    }
+
+    /** The registrations of an instance that the user wants to change, which needs {@code write} on all its services. */
+    List<Registration> find(Exchange exchange, String app, String id) {
+        List<Registration> writable = permitted(exchange, Role.WRITE, app, id);
+        List<Registration> found = writable.isEmpty() ? permitted(exchange, Role.READ, app, id) : writable;
+        if (found.isEmpty()) {
+            throw notRegistered(id);
+        }
+        EurekaFields newest = fields(found.get(0));
+        for (String name : newest.isPartial()
+                ? List.of(found.get(0).service().name())
+                : newest.services().names()) {
+            commands.access()
+                    .authorize(
+                            exchange.caller(),
+                            Role.WRITE,
+                            new ServiceName(namespace, ServiceName.DEFAULT_GROUP, name),
+                            exchange.action());
+        }
+        return found;
     }
 
     /** Registers an instance at its listed address, with a new lease. */
-    CompletableFuture<Outcome<@Nullable Void>> store(Exchange exchange, ServiceName service, Instance listed) {
-        Client client = client(exchange, service, listed);
-        return execute(exchange, new ReplaceInstances(service, client, List.of(listed), new Lease(registry.nowMs())));
+    CompletableFuture<InstanceKey> store(Exchange exchange, ServiceName service, Instance listed, EurekaFields fields) {
+        Client client = client(exchange, service, listed.key(), fields);
+        List<Instance> written = List.of(EurekaMetadata.write(listed, fields));
+        return commands.execute(
+                        exchange.caller(), new ReplaceInstances(service, client, written, new Lease(registry.nowMs())))
+                .thenApply(stored -> listed.key());
+    }
+
+    CompletableFuture<Outcome<HeartbeatLimits>> renew(Exchange exchange, Registration registration) {
+        ServiceName service = registration.service();
+        return commands.execute(
+                exchange.caller(),
+                new RecordHeartbeat(
+                        service,
+                        claim(registration),
+                        () -> client(exchange, service, registration.instance().key(), fields(registration))));
+    }
+
+    CompletableFuture<List<Registration>> remove(Exchange exchange, List<Registration> all) {
+        return Futures.all(all.stream().map(each -> remove(exchange, each)).toList());
+    }
+
+    /** A registration that has just expired needs no removal. */
+    private CompletableFuture<Registration> remove(Exchange exchange, Registration registration) {
+        var command = new DeregisterInstances(registration.service(), List.of(claim(registration)));
+        return commands.execute(exchange.caller(), command).handle((removed, failure) -> {
+            boolean isGone = failure != null
+                    && Futures.cause(failure) instanceof RegistryException rejection
+                    && rejection.code() == RegistryException.Code.NOT_FOUND;
+            Futures.rethrow(isGone ? null : failure);
+            return registration;
+        });
+    }
+
+    private static ClaimKey claim(Registration registration) {
+        return new ClaimKey(registration.client().id(), registration.instance().key());
     }
 
     /** The client of an instance's address on this server, created if it does not exist. */
-    Client client(Exchange exchange, ServiceName service, Instance listed) {
-        String app = listed.metadata().getOrDefault(EurekaMetadata.APP, service.name());
+    private Client client(Exchange exchange, ServiceName service, InstanceKey listed, EurekaFields fields) {
+        boolean isOfService = fields.app().isEmpty() || fields.app().equalsIgnoreCase(service.name());
         ClientInfo info = new ClientInfo(
                 EurekaProtocol.NAME,
                 exchange.from(),
                 exchange.caller().authenticatedName(),
-                app.equalsIgnoreCase(service.name()) ? service.name() : app.toLowerCase(Locale.ROOT),
+                isOfService ? service.name() : fields.app().toLowerCase(Locale.ROOT),
                 exchange.agent(),
                 Map.of(),
                 System.currentTimeMillis());
-        ClaimKey claim = registry.instanceNames().leased(service, listed.key(), exchange.from());
+        ClaimKey claim = registry.instanceNames().leased(service, listed, exchange.from());
         return AddressClients.of(clients, claim, info, registry.nowMs());
-    }
-
-    <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(Exchange exchange, RegistryCommand<T> command) {
-        return commands.execute(exchange.caller(), command);
     }
 }

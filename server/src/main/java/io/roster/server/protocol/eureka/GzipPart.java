@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import com.google.common.base.Verify;
+import com.google.common.collect.Iterators;
+import com.google.common.primitives.Shorts;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.List;
+import java.util.Iterator;
 import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
+import java.util.zip.Inflater;
 
 /**
  * A part of a gzip stream that refers to no other part, so that many streams can contain it. Concatenating whole gzip
@@ -31,29 +36,54 @@ final class GzipPart {
     /** x^(8 * plainLength): appending this part multiplies the checksum of the preceding bytes by it, as in zlib. */
     private final int shift;
 
-    GzipPart(byte[] plain) {
+    private GzipPart(byte[] plain, byte[] deflated) {
         CRC32 checksum = new CRC32();
         checksum.update(plain);
-        this.deflated = deflate(plain);
+        this.deflated = deflated;
         this.plainLength = plain.length;
         this.crc = (int) checksum.getValue();
         this.shift = power(ONE >>> Byte.SIZE, plain.length);
     }
 
-    /** The gzip stream of these parts. */
-    static byte[] join(List<GzipPart> parts) {
-        int size = parts.stream().mapToInt(part -> part.deflated.length).sum();
-        ByteBuffer gzip = ByteBuffer.allocate(HEADER.length + size + EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .put(HEADER);
-        int crc = 0;
-        int plainLength = 0;
-        for (GzipPart part : parts) {
-            gzip.put(part.deflated);
-            crc = multiply(crc, part.shift) ^ part.crc;
-            plainLength += part.plainLength;
+    static GzipPart compressed(byte[] plain) {
+        return new GzipPart(plain, deflate(plain));
+    }
+
+    /** A few bytes without compression (RFC 1951, 3.2.4). */
+    static GzipPart stored(byte[] plain) {
+        ByteBuffer block = littleEndian(1 + 2 * Short.BYTES + plain.length);
+        block.put((byte) 0)
+                .putShort(Shorts.checkedCast(plain.length))
+                .putShort((short) ~plain.length)
+                .put(plain);
+        return new GzipPart(plain, block.array());
+    }
+
+    /** The gzip stream of these parts. It takes each when it is needed. */
+    static Iterator<byte[]> join(Iterator<GzipPart> parts) {
+        Trailer trailer = new Trailer();
+        return Iterators.concat(
+                Iterators.singletonIterator(HEADER),
+                Iterators.transform(parts, trailer::add),
+                Iterators.transform(Iterators.singletonIterator(trailer), Trailer::bytes));
+    }
+
+    byte[] plain() {
+        byte[] plain = new byte[plainLength];
+        Inflater inflater = new Inflater(true);
+        try {
+            inflater.setInput(deflated);
+            Verify.verify(inflater.inflate(plain) == plainLength);
+            return plain;
+        } catch (DataFormatException impossible) {
+            throw new IllegalStateException(impossible);
+        } finally {
+            inflater.end();
         }
-        return gzip.put(EMPTY_LAST_BLOCK).putInt(crc).putInt(plainLength).array();
+    }
+
+    private static ByteBuffer littleEndian(int bytes) {
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** The flush ends the output at a whole byte without ending the stream. */
@@ -90,5 +120,26 @@ final class GzipPart {
             term = (term >>> 1) ^ ((term & 1) == 0 ? 0 : POLYNOMIAL);
         }
         return product;
+    }
+
+    /** The checksum and the length of the parts so far. */
+    private static final class Trailer {
+
+        private int crc;
+        private int plainLength;
+
+        byte[] add(GzipPart part) {
+            crc = multiply(crc, part.shift) ^ part.crc;
+            plainLength += part.plainLength;
+            return part.deflated;
+        }
+
+        byte[] bytes() {
+            return littleEndian(EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES)
+                    .put(EMPTY_LAST_BLOCK)
+                    .putInt(crc)
+                    .putInt(plainLength)
+                    .array();
+        }
     }
 }

@@ -6,106 +6,49 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.client.Reconnects;
-import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
-import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
-import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
-import io.roster.server.outcome.Outcome;
-import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
-import java.util.HashMap;
+import io.roster.server.transport.http.HttpError;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /** The requests with which an application registers its instance, renews its lease and cancels it. Thread: any. */
-final class LeaseCalls {
+record LeaseCalls(
+        Registry registry,
+        AccessControl access,
+        RegistrationDecoder decoder,
+        EurekaRegistrations registrations,
+        Deregistrations deregistrations,
+        Reconnects reconnects) {
 
-    private final Registry registry;
-    private final AccessControl access;
-    private final RegistrationDecoder decoder;
-    private final EurekaRegistrations registrations;
-    private final Deregistrations deregistrations;
-    private final Reconnects reconnects;
-
-    LeaseCalls(
-            Registry registry,
-            AccessControl access,
-            RegistrationDecoder decoder,
-            EurekaRegistrations registrations,
-            Deregistrations deregistrations,
-            Reconnects reconnects) {
-        this.reconnects = reconnects;
-        this.registry = registry;
-        this.access = access;
-        this.decoder = decoder;
-        this.registrations = registrations;
-        this.deregistrations = deregistrations;
+    /** The time of the client's latest change in a request, or 0. */
+    static long changedAtMs(Exchange exchange) {
+        return Objects.requireNonNullElse(Longs.tryParse(exchange.parameters().text("lastDirtyTimestamp", "")), 0L);
     }
 
     void register(Exchange exchange, String app) {
-        JsonNode fields = RegistrationParser.parse(exchange);
-        List<ServiceName> services = decoder.services(app, fields);
-        services.forEach(service -> access.authorize(exchange.caller(), Role.WRITE, service, exchange.action()));
-        Instance sent = decoder.instance(app, services, fields);
-        String id = Objects.requireNonNull(sent.metadata().get(EurekaMetadata.ID));
-        List<CompletableFuture<Void>> stored = services.stream()
-                .map(service -> registry.claims(service)
-                        .thenCompose(claims -> replace(
-                                exchange,
-                                service,
-                                sent,
-                                claims.stream()
-                                        .map(ClaimView::registration)
-                                        .filter(each -> EurekaRegistrations.isNamed(each, app, id))
-                                        .toList())))
-                .toList();
+        JsonNode body = RegistrationParser.parse(exchange);
+        EurekaFields.Services services = decoder.services(app, body);
+        services.names()
+                .forEach(name ->
+                        access.authorize(exchange.caller(), Role.WRITE, decoder.service(name), exchange.action()));
+        Instance sent =
+                decoder.instance(app, services, body, registry.histories().wallClockMs());
+        EurekaFields fields = Objects.requireNonNull(sent.eureka());
         exchange.answerWhen(
-                Futures.all(stored).thenCompose(applied -> leaveFormerNames(exchange, services, sent.key(), app, id)),
+                registrations.inTurn(
+                        exchange, app, fields.id(), List.of(sent.key()), () -> replace(exchange, sent, fields)),
                 done -> exchange.empty(204));
-    }
-
-    /** Heartbeats would otherwise keep the instance under a VIP address that it no longer has. */
-    private CompletableFuture<Void> leaveFormerNames(
-            Exchange exchange, List<ServiceName> services, InstanceKey sent, String app, String id) {
-        InstanceKey listed = registry.instanceNames().listed(services.get(0), sent, exchange.from());
-        return remove(
-                exchange,
-                registrations.at(exchange, services.get(0), listed, app, id).stream()
-                        .filter(each -> !services.contains(each.service()))
-                        .toList());
-    }
-
-    /**
-     * An ID names one instance. So a status override outlasts a new registration, and an instance that returns at another
-     * address leaves its former one.
-     */
-    private CompletableFuture<Void> replace(
-            Exchange exchange, ServiceName service, Instance sent, List<Registration> former) {
-        Map<String, String> metadata = new HashMap<>(sent.metadata());
-        former.stream()
-                .map(each -> each.instance().metadata().get(EurekaMetadata.OVERRIDDEN_STATUS))
-                .filter(Objects::nonNull)
-                .forEach(override -> metadata.put(EurekaMetadata.OVERRIDDEN_STATUS, override));
-        Instance listed = registry.instanceNames()
-                .listed(service, EurekaMetadata.instance(registry.limits(), sent.key(), metadata), exchange.from());
-        return registrations
-                .store(exchange, service, listed)
-                .thenCompose(stored -> remove(
-                        exchange,
-                        former.stream()
-                                .filter(each -> !each.instance().key().equals(listed.key()))
-                                .toList()));
     }
 
     /**
@@ -113,19 +56,19 @@ final class LeaseCalls {
      * crash. A registration that is older than the heartbeat is never renewed, so one at a former address expires.
      */
     void renew(Exchange exchange, String app, String id) {
-        long changedAt =
-                Objects.requireNonNullElse(Longs.tryParse(exchange.parameters().text("lastDirtyTimestamp", "")), 0L);
-        Predicate<Registration> isLatest =
-                each -> EurekaMetadata.number(each.instance().metadata(), EurekaMetadata.CHANGED_AT) >= changedAt;
+        List<Registration> found = EurekaRegistrations.latest(registrations.find(exchange, app, id));
+        long changedAtMs = changedAtMs(exchange);
+        if (found.stream()
+                .anyMatch(each -> EurekaRegistrations.fields(each).state().changedAtMs() < changedAtMs)) {
+            throw registerAgain(id);
+        }
         exchange.answerWhen(
-                registrations
-                        .find(exchange, app, id, isLatest)
-                        .thenCompose(found -> Futures.all(found.stream()
-                                .map(each -> heartbeat(exchange, each))
-                                .toList())),
-                outcomes -> {
-                    if (outcomes.isEmpty()) {
-                        throw EurekaRegistrations.notRegistered(id);
+                Futures.all(found.stream()
+                        .map(each -> registrations.renew(exchange, each))
+                        .toList()),
+                renewed -> {
+                    if (needsRegistration(found)) {
+                        throw registerAgain(id);
                     }
                     reconnects.redirectHeartbeat();
                     // Spring's client takes any body for a failure.
@@ -133,45 +76,71 @@ final class LeaseCalls {
                 });
     }
 
-    private CompletableFuture<Outcome<HeartbeatLimits>> heartbeat(Exchange exchange, Registration registration) {
-        ServiceName service = registration.service();
-        return registrations.execute(
-                exchange,
-                new RecordHeartbeat(
-                        service,
-                        EurekaRegistrations.claim(registration),
-                        () -> registrations.client(exchange, service, registration.instance())));
-    }
-
     /** Responds when the subscribers of other protocols have the new list, as every deregistration does. */
     void cancel(Exchange exchange, String app, String id) {
-        exchange.answerWhen(registrations.find(exchange, app, id, any -> true), found -> {
-            if (found.isEmpty()) {
-                throw EurekaRegistrations.notRegistered(id);
-            }
-            exchange.answerWhen(
-                    remove(exchange, found)
-                            .thenCompose(removed -> Futures.all(found.stream()
-                                    .map(each -> deregistrations.await(each.service()))
-                                    .toList())),
-                    confirmed -> exchange.empty(200));
-        });
+        exchange.answerWhen(
+                registrations
+                        .inTurn(
+                                exchange,
+                                app,
+                                id,
+                                List.of(),
+                                () -> registrations.remove(exchange, registrations.find(exchange, app, id)))
+                        .thenCompose(removed -> Futures.all(removed.stream()
+                                .map(each -> deregistrations.await(each.service()))
+                                .toList())),
+                confirmed -> exchange.empty(200));
     }
 
-    private CompletableFuture<Void> remove(Exchange exchange, List<Registration> all) {
-        return CompletableFuture.allOf(
-                all.stream().map(each -> remove(exchange, each)).toArray(CompletableFuture<?>[]::new));
+    /**
+     * An ID names one instance. So a status override outlasts a new registration, and the instance leaves its former address
+     * and names. If one service rejects it, it leaves those that it has just joined.
+     */
+    private CompletableFuture<List<Registration>> replace(Exchange exchange, Instance sent, EurekaFields given) {
+        List<Registration> former = registrations.permitted(exchange, Role.WRITE, given.app(), given.id());
+        EurekaFields fields = former.isEmpty()
+                ? given
+                : given.with(given.state()
+                        .replacing(EurekaRegistrations.fields(former.get(0)).state()));
+        AddressConflicts conflicts = new AddressConflicts(registry, registrations);
+        return Futures.all(fields.services().names().stream()
+                        .map(decoder::service)
+                        .map(service -> conflicts
+                                .store(exchange, service, sent, fields, former)
+                                .thenApply(key -> new Place(service, key)))
+                        .toList())
+                .exceptionallyCompose(failure -> keepOnly(
+                                exchange, fields, former.stream().map(Place::of).toList())
+                        .thenCompose(undone -> CompletableFuture.failedFuture(failure)))
+                .thenCompose(places -> keepOnly(exchange, fields, places));
     }
 
-    /** A registration that has just expired needs no removal. */
-    private CompletableFuture<?> remove(Exchange exchange, Registration registration) {
-        var command = new DeregisterInstances(registration.service(), List.of(EurekaRegistrations.claim(registration)));
-        return registrations.execute(exchange, command).handle((removed, failure) -> {
-            boolean isGone = failure != null
-                    && Futures.cause(failure) instanceof RegistryException rejection
-                    && rejection.code() == RegistryException.Code.NOT_FOUND;
-            Futures.rethrow(isGone ? null : failure);
-            return registration;
-        });
+    private CompletableFuture<List<Registration>> keepOnly(Exchange exchange, EurekaFields fields, List<Place> places) {
+        return registrations.remove(
+                exchange,
+                registrations.permitted(exchange, Role.WRITE, fields.app(), fields.id()).stream()
+                        .filter(each -> !places.contains(Place.of(each)))
+                        .toList());
+    }
+
+    /**
+     * As in Eureka, an unknown status needs a new registration. So does an instance that is missing in one of its services,
+     * and one with several names of which a server of version 4 has not kept the VIP address.
+     */
+    private static boolean needsRegistration(List<Registration> found) {
+        EurekaFields fields = EurekaRegistrations.fields(found.get(0));
+        return fields.state().needsRegistration()
+                || fields.state().status() == EurekaStatus.UNKNOWN
+                || found.size() != Math.max(1, fields.services().names().size());
+    }
+
+    private static HttpError registerAgain(String id) {
+        return HttpError.of(404, "Instance " + id + " must register again.");
+    }
+
+    private record Place(ServiceName service, InstanceKey key) {
+        static Place of(Registration registration) {
+            return new Place(registration.service(), registration.instance().key());
+        }
     }
 }

@@ -2,44 +2,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import io.roster.server.security.principal.Role;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/**
- * One application as the clients of a zone see it. It equals that of an earlier catalog while its services have not
- * changed. Immutable.
- *
- * @param services usually one; their names differ only in case
- */
-record ListedApplication(List<ListedService> services, String zone) {
+/** One application of a {@link Catalog}. Catalogs share the same object while it does not change. Immutable. */
+final class ListedApplication {
 
-    /** The applications in which these services have instances, by their names. */
-    static SortedMap<String, ListedApplication> of(Collection<ListedService> services, String zone) {
-        SortedMap<String, ListedApplication> all = new TreeMap<>();
+    /** By their IDs, for a consumer without a zone that may read them all. */
+    final SortedMap<String, EurekaInstance> instances;
+
+    /** The services that have its instances. */
+    final List<ListedService> services;
+
+    private final List<ListedService> withZones;
+    private final ApplicationElement whole;
+
+    ListedApplication(String name, SortedMap<String, EurekaInstance> instances, Collection<ListedService> services) {
+        this.instances = instances;
+        this.services = List.copyOf(services);
+        this.withZones = services.stream().filter(ListedService::hasZones).toList();
+        this.whole = new ApplicationElement(name, List.copyOf(instances.values()));
+    }
+
+    boolean hasZones() {
+        return !withZones.isEmpty();
+    }
+
+    /** The instances that a client gets. */
+    ApplicationElement seenBy(Audience audience) {
+        boolean isWhole = audience.zone().isEmpty() || !hasZones();
         for (ListedService each : services) {
-            all.merge(each.application(), new ListedApplication(List.of(each), zone), ListedApplication::with);
+            isWhole &= audience.principal().may(Role.READ, each.name());
         }
-        all.values().removeIf(each -> each.instances().isEmpty());
-        return all;
+        return isWhole
+                ? whole
+                : whole.filter(each -> each.isReadableBy(audience.principal()) && !isHidden(each, audience.zone()));
     }
 
-    String name() {
-        return services.get(0).application();
-    }
-
-    /** The instances by their IDs, sorted. */
-    Map<String, EurekaInstance> instances() {
-        return services.size() == 1
-                ? services.get(0).byId(zone)
-                : EurekaInstance.byId(services.stream().flatMap(each -> each.byId(zone).values().stream()));
-    }
-
-    private ListedApplication with(ListedApplication other) {
-        return new ListedApplication(
-                Stream.concat(services.stream(), other.services.stream()).toList(), zone);
+    /** Whether zone-aware routing keeps an instance from the consumers in a zone. */
+    boolean isHidden(EurekaInstance instance, String zone) {
+        return !zone.isEmpty()
+                && withZones.stream()
+                        .anyMatch(each -> instance.services().contains(each.name())
+                                && each.hiddenFrom(zone)
+                                        .contains(instance.values().key()));
     }
 }

@@ -18,8 +18,8 @@ record PollingClients(Registry registry, String namespace) {
      * just crashed.
      */
     PollingDelay delayOf(ServiceSnapshot list) {
-        long leftMs =
-                list.validFromMs() + OLD_LIST_MS - registry.clock().rising().nowMs();
+        long changedAtMs = Math.max(list.validFromMs(), registry.lists().hiddenChangedAtMs(list.service()));
+        long leftMs = changedAtMs + OLD_LIST_MS - registry.clock().rising().nowMs();
         if (leftMs <= 0 || !isListed(list.service())) {
             return PollingDelay.NONE;
         }

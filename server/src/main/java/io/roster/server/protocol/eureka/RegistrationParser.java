@@ -3,10 +3,13 @@
 package io.roster.server.protocol.eureka;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.roster.server.security.authentication.JsonProblem;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -28,7 +31,11 @@ final class RegistrationParser {
     /** A registration has about 1.5 KB. */
     private static final int MAX_BYTES = 64 << 10;
 
+    private static final String GROUP = "appGroupName";
     private static final int MAX_DEPTH = 8;
+
+    /** The depth of the values of the metadata. */
+    private static final int FIELD_DEPTH = 3;
 
     /** The memory of a tree for each byte of its source, at most. */
     private static final int TREE_BYTES = 32;
@@ -48,18 +55,50 @@ final class RegistrationParser {
             throw HttpError.of(413, "The registration is too large. It may have at most " + MAX_BYTES + " bytes.");
         }
         exchange.reserve((long) TREE_BYTES * body.length);
+        boolean isXml =
+                Objects.requireNonNullElse(exchange.header("Content-Type"), "").contains("xml");
         try {
-            boolean isXml = Objects.requireNonNullElse(exchange.header("Content-Type"), "")
-                    .contains("xml");
-            JsonNode instance = (isXml ? xml(body) : JSON.readTree(body)).path("instance");
-            if (instance.isObject()) {
-                return instance;
+            JsonNode instance = (isXml ? xml(body) : json(body)).path("instance");
+            if (instance instanceof ObjectNode fields) {
+                // Eureka does this only for JSON.
+                return !isXml && fields.hasNonNull(GROUP)
+                        ? fields.put(
+                                GROUP, EurekaNames.folded(fields.path(GROUP).asText()))
+                        : fields;
             }
-        } catch (IOException | XMLStreamException malformed) {
+        } catch (JsonProcessingException malformed) {
+            JsonProblem problem = JsonProblem.of(malformed, "an object with an instance");
             throw HttpError.invalid(
-                    "The registration is malformed: " + Text.shown(String.valueOf(malformed.getMessage())));
+                    "The registration " + problem.problem() + " (expected: " + problem.expected() + ").");
+        } catch (IOException | XMLStreamException malformed) {
+            throw HttpError.invalid("The registration is malformed: "
+                    + Text.shown(String.valueOf(malformed.getMessage()).replace('\n', ' ')));
+        } catch (RuntimeException unexplained) {
+            // The JDK's parser lacks the messages of some errors, and fails while it looks for them.
+            throw HttpError.invalid("The registration is malformed.");
         }
         throw HttpError.invalid("The body has no instance. Send one as application/json or application/xml.");
+    }
+
+    private static JsonNode json(byte[] body) throws IOException {
+        try (JsonParser parser = JSON.createParser(body)) {
+            return parser.nextToken() == null ? JSON.missingNode() : value(parser, 0);
+        }
+    }
+
+    /** A number becomes a string, so that the version 1.10 does not turn into 1.1. Deeper values are not fields. */
+    private static JsonNode value(JsonParser parser, int depth) throws IOException {
+        if (parser.currentToken().isNumeric()) {
+            return TextNode.valueOf(parser.getText());
+        } else if (!parser.isExpectedStartObjectToken() || depth == FIELD_DEPTH) {
+            return JSON.readTree(parser);
+        }
+        ObjectNode node = JSON.createObjectNode();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            node.set(name, name.equals("@enabled") ? JSON.readTree(parser) : value(parser, depth + 1));
+        }
+        return node;
     }
 
     private static JsonNode xml(byte[] body) throws XMLStreamException {

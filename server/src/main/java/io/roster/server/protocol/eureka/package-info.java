@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Eureka's REST API. {@code EurekaProtocol} has the routes. {@code LeaseCalls} and {@code EditCalls} turn requests into
- * ordinary registrations with heartbeats. {@code LookupCalls} reads from a {@code Catalog}, which holds the {@code Listing}
- * of each service and the encoded responses.
+ * ordinary registrations with heartbeats. {@code LookupCalls} reads from a {@code Catalog}, which {@code Catalogs} builds
+ * from the {@code Listing} of each changed service. {@code ListEncoder} encodes only the changed parts of a response.
  */
 @NullMarked
 package io.roster.server.protocol.eureka;

@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /**
  * A token for programs that does not expire. The server stores only its SHA-256 digest. The token is random and long,
@@ -21,12 +22,18 @@ public record ApiToken(String secret) {
     public static final String PREFIX = "roster_";
 
     private static final int BYTES = 32;
+    private static final Pattern FORM = Pattern.compile(PREFIX + "[\\w-]{43}");
 
     /** Generates a new token. */
     public static ApiToken random() {
         byte[] bytes = new byte[BYTES];
         new SecureRandom().nextBytes(bytes);
         return new ApiToken(PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
+    }
+
+    /** Whether a string has the form of a generated token. */
+    static boolean hasForm(String text) {
+        return FORM.matcher(text).matches();
     }
 
     /** The SHA-256 digest in lower-case hex, for the users file. */

@@ -75,6 +75,13 @@ public final class Authenticator {
         return principal.provenBy(new VerifiedCredential.Token(sha256));
     }
 
+    /** Whether a secret is meant as an API token, which may be invalid. A password may have the prefix too. */
+    public boolean isApiToken(String secret) {
+        return ApiToken.hasForm(secret)
+                || (secret.startsWith(ApiToken.PREFIX)
+                        && users.directory().byTokenDigest(ApiToken.sha256Of(secret)) != null);
+    }
+
     /** Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. */
     public Principal authenticateToken(String token, String from, String action) {
         try {

@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the users file is not JSON of its format, in the words of the file. Jackson's own message may quote a value, and
+ * Why a file or a request is not JSON of its format, in its own terms. Jackson's own message may quote a value, and
  * so a password that stands in the place of its hash.
  *
  * @param problem follows the name of the file
  */
-record JsonProblem(String problem, String expected) {
+public record JsonProblem(String problem, String expected) {
 
     private static final Pattern DUPLICATE = Pattern.compile("Duplicate (?:field|Object property) ['\"](\\w+)['\"]");
 
     /** @param format what the whole file should be */
-    static JsonProblem of(JsonProcessingException failure, String format) {
+    public static JsonProblem of(JsonProcessingException failure, String format) {
         List<JsonMappingException.Reference> path =
                 failure instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
         if (failure instanceof UnrecognizedPropertyException unknown) {

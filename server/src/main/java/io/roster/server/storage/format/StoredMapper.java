@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredCluster;
+import io.roster.proto.storage.v1.StoredEureka;
 import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredMetadata;
 import io.roster.proto.storage.v1.StoredNamespace;
@@ -103,6 +104,13 @@ public final class StoredMapper {
                 .setHealthy(instance.isHealthy())
                 .putAllMetadata(instance.metadata())
                 .build();
+    }
+
+    /** The same with what only the registration of a client can have. */
+    public static StoredClaim ephemeralClaim(Instance instance, int client, long stamp) {
+        StoredClaim claim = claim(instance, client, stamp);
+        StoredEureka eureka = EurekaMapper.stored(instance);
+        return eureka == null ? claim : claim.toBuilder().setEureka(eureka).build();
     }
 
     public static Instance instance(StoredClaim stored) {

@@ -79,8 +79,8 @@ final class RecordWriter {
         return Lists.partition(service.claims(), CLAIMS_PER_RECORD).stream().map(claims -> {
             StoredService.Builder stored = StoredMapper.service(service.name());
             for (Registration claim : claims) {
-                stored.addClaims(
-                        StoredMapper.claim(claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
+                stored.addClaims(StoredMapper.ephemeralClaim(
+                        claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
                 if (service.failing().contains(claim)) {
                     stored.addFailing(StoredMapper.key(claim.instance().key()));
                 }

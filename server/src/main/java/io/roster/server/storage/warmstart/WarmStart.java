@@ -42,6 +42,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.storage.format.EurekaMapper;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.storage.format.TrafficMapper;
 import io.roster.server.storage.raft.DurableCommands;
@@ -243,12 +244,16 @@ final class WarmStart {
             return;
         }
         InstanceKey key = key(claim.getKey());
-        Instance instance = read(present -> present.instance(
-                key, claim.getWeight(), claim.getEnabled(), claim.getHealthy(), claim.getMetadataMap()));
+        Function<Limits, Instance> check = present -> present.instance(
+                key, claim.getWeight(), claim.getEnabled(), claim.getHealthy(), claim.getMetadataMap());
+        // The metadata that repeats Eureka's fields does not count toward the limit.
+        Instance instance = claim.hasEureka()
+                ? EurekaMapper.restored(AddressRules.decoded(check.apply(savedLimits)), claim.getEureka())
+                : EurekaMapper.restored(AddressRules.decoded(read(check)), null);
         Lease lease = client instanceof ConnectionBasedClient ? null : Lease.restored(loop.nowMs());
         requests.put(
                 new ClaimKey(client.id(), instance.key()),
-                new RegistrationRequest(client, AddressRules.decoded(instance), lease, true, claim.getStamp()));
+                new RegistrationRequest(client, instance, lease, true, claim.getStamp()));
     }
 
     private void settings(ServiceName name, StoredSettings stored) {

@@ -37,6 +37,7 @@ import io.roster.server.transport.grpc.ConnectRateLimiter;
 import io.roster.server.transport.grpc.StreamLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -119,7 +120,13 @@ final class NativeWireServer implements AutoCloseable {
         services = NativeFeature.of(node.node(), parts, MAX_GRACE_MS, MAX_MESSAGE_BYTES);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
-        Stream.of(services, node.operator(parts).calls(service -> Sentence.EMPTY, namespace -> false))
+        Stream.of(
+                        services,
+                        node.operator(parts)
+                                .calls(
+                                        service -> Sentence.EMPTY,
+                                        service -> CompletableFuture.completedFuture(Sentence.EMPTY),
+                                        namespace -> false))
                 .flatMap(feature -> feature.definitions().stream())
                 .forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {

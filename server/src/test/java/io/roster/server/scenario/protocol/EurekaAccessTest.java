@@ -5,6 +5,8 @@ package io.roster.server.scenario.protocol;
 import static io.roster.server.fixture.client.EurekaRequests.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import com.google.common.collect.ObjectArrays;
 import io.roster.server.fixture.client.EurekaRequests;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
@@ -36,6 +38,7 @@ class EurekaAccessTest extends Sites {
     void start() throws IOException {
         Path users = new UsersText()
                 .user("shop", "write prod shop")
+                .user("odd", BCrypt.withDefaults().hashToString(4, "roster_2026!".toCharArray()), List.of("read prod"))
                 .token(reader, "reader", "read prod")
                 .token(outsider, "outsider", "operate public")
                 .token(operator, "operator", "operate *")
@@ -55,7 +58,7 @@ class EurekaAccessTest extends Sites {
                 .toList();
         String body = "{\"instance\":" + instance("orders", "a", 2) + '}';
 
-        assertThat(routes).hasSize(13).allSatisfy(route -> {
+        assertThat(routes).hasSize(26).allSatisfy(route -> {
             assertThat(anonymous.send(route, body).status()).as(route).isEqualTo(401);
             assertThat(anonymous.as("shop", "wrong").send(route, body).status())
                     .as(route)
@@ -78,8 +81,10 @@ class EurekaAccessTest extends Sites {
         for (String request : List.of("GET /apps", "PUT /apps/ORDERS/a")) {
             assertThat(anonymous.send(request, "").status()).isEqualTo(401);
             assertThat(anonymous.send(request, "").text()).isEmpty();
-            assertThat(anonymous.with("Accept", "*/*").send(request, "").text()).isNotBlank();
         }
+        EurekaRequests curl = anonymous.with("Accept", "*/*");
+        assertThat(curl.send("GET /apps", "").text()).isNotBlank();
+        assertThat(curl.send("PUT /apps/ORDERS/a", "").text()).isEmpty();
         assertThat(anonymous.tryToRegister(instance("orders", "b", 2)).text()).isNotBlank();
     }
 
@@ -107,7 +112,7 @@ class EurekaAccessTest extends Sites {
                 "prod/shop",
                 Site.instance(3).putMetadata("eureka.app", "ORDERS").putMetadata("eureka.instanceId", "a"));
 
-        assertThat(as(reader).list("/apps")).containsExactly("ORDERS a UP", "SHOP a UP");
+        assertThat(as(reader).list("/apps")).containsExactly("ORDERS a UP", "SHOP 127.0.0.9:shop:3 UP");
     }
 
     @Test
@@ -141,6 +146,50 @@ class EurekaAccessTest extends Sites {
     @Test
     void anUnknownPathAcceptsATokenAsThePassword() {
         assertThat(as(operator).status("PUT /apps/ORDERS/a%2Fb")).isEqualTo(404);
+    }
+
+    @Test
+    void aServiceWithACommaIsLeftOut() throws IOException {
+        site.register("prod/shop,orders", 3);
+        site.register("prod/shop%2Corders", 4);
+
+        assertThat(as(reader).list("/apps")).containsExactly("ORDERS a UP");
+        assertThat(as(reader).list("/apps/delta")).containsExactly("ORDERS a UP");
+        assertThat(roster("explain", "-n", "prod", "shop,orders", "127.0.0.9:3"))
+                .contains("split the name");
+    }
+
+    @Test
+    void aUserCannotJoinAServiceByAnotherCase() throws IOException {
+        EurekaRequests shop = anonymous.as("shop", "secret");
+        shop.register(instance("shop", "viaVip", 4).put("vipAddress", "shop,shop-admin"));
+        as(operator).register(instance("Shop-Admin", "own", 2));
+        shop.register(instance("shop-admin", "own", 3));
+
+        assertThat(as(reader).get("/apps").findValuesAsText("vipAddress"))
+                .containsExactly("orders", "shop", "Shop-Admin");
+        assertThat(roster("explain", "-n", "prod", "shop-admin", "127.0.0.9:3")).contains("may not write Shop-Admin");
+        assertThat(shop.status("DELETE /apps/SHOP-ADMIN/own")).isEqualTo(200);
+        assertThat(as(reader).list("/vips/shop-admin")).containsExactly("SHOP-ADMIN own UP");
+    }
+
+    @Test
+    void aPasswordMayBeginLikeAToken() {
+
+        assertThat(anonymous.as("odd", "roster_2026!").status("GET /apps")).isEqualTo(200);
+    }
+
+    @Test
+    void aTokenInTheQueryDoesNotBecomeMetadata() {
+        assertThat(as(operator).status("PUT /apps/ORDERS/a/metadata?accessToken=" + operator.secret()))
+                .isEqualTo(400);
+
+        assertThat(as(reader).get("/apps").toString()).doesNotContain(operator.secret());
+    }
+
+    private String roster(String... arguments) throws IOException {
+        return site.roster(ObjectArrays.concat(
+                arguments, "--token-file=" + Files.writeString(folder.resolve("token"), operator.secret())));
     }
 
     private EurekaRequests as(ApiToken token) {

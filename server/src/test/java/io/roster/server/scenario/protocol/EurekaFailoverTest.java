@@ -5,9 +5,11 @@ package io.roster.server.scenario.protocol;
 import static io.roster.server.fixture.client.EurekaRequests.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.EurekaRequests;
+import io.roster.server.fixture.client.Peer;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
@@ -49,7 +51,8 @@ class EurekaFailoverTest extends Sites {
         Site.eventually(() -> assertThat(at)
                 .allSatisfy(each -> assertThat(each.list("/apps/ORDERS"))
                         .containsExactly("ORDERS a UP", "ORDERS moved OUT_OF_SERVICE")));
-        members.forEach(each -> each.awaitPorts("orders", 1));
+        members.forEach(each -> each.awaitPorts("shop", 1));
+        members.forEach(each -> each.awaitPorts("orders"));
         assertThat(at.get(0).status("DELETE /apps/ORDERS/moved")).isEqualTo(200);
 
         members.get(0).close();
@@ -57,7 +60,7 @@ class EurekaFailoverTest extends Sites {
                 .isEqualTo(200);
         assertThat(at.get(2).status("PUT /apps/ORDERS/a?lastDirtyTimestamp=1000"))
                 .isEqualTo(200);
-        Site.eventually(() -> assertThat(at.get(2).list("/apps")).containsExactly("ORDERS a UP", "SHOP a UP"));
+        Site.eventually(() -> assertThat(at.get(2).list("/apps")).containsExactly("ORDERS a UP"));
         assertThat(at.get(2).status("DELETE /apps/ORDERS/a")).isEqualTo(200);
         Site.eventually(() -> assertThat(at.get(1).list("/apps")).isEmpty());
     }
@@ -94,5 +97,42 @@ class EurekaFailoverTest extends Sites {
                 .isGreaterThan(1_000);
         clocks.skip(Duration.ofSeconds(30));
         Site.eventually(() -> assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP"));
+    }
+
+    @Test
+    void theFieldsAndOnlyTheseReachOtherMembersAndOutlastARestart() throws IOException {
+        List<Site> members = cluster(List.of(Ports.free(), Ports.free()), SETTINGS);
+        String sent = registerCanaryAndForgery(members.get(0));
+        assertThat(applications(members.get(1))).isEqualTo(sent);
+        assertThat(members.get(1).ports("orders")).containsExactly(2);
+
+        try (Site first = new Site(folder.resolve("alone"), SETTINGS)) {
+            assertThat(registerCanaryAndForgery(first)).isEqualTo(sent);
+        }
+        assertThat(applications(site("alone", SETTINGS)))
+                .isEqualTo(sent)
+                .contains("i-0abc", "canary")
+                .doesNotContain("forged");
+    }
+
+    private static String registerCanaryAndForgery(Site site) {
+        ObjectNode canary = instance("orders", "a", 1).put("vipAddress", "canary");
+        canary.putObject("dataCenterInfo")
+                .put("name", "Amazon")
+                .putObject("metadata")
+                .put("instance-id", "i-0abc");
+        EurekaRequests.to(site).register(canary);
+        Peer.at("127.0.0.1")
+                .http(
+                        site.port(),
+                        "POST /nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.9&port=2&metadata=eureka.instanceId=forged,preserved.heart.beat.check=false");
+        return applications(site);
+    }
+
+    private static String applications(Site site) {
+        return EurekaRequests.to(site)
+                .get("/apps")
+                .at("/applications/application")
+                .toString();
     }
 }

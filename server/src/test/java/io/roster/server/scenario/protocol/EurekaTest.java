@@ -209,7 +209,7 @@ class EurekaTest extends Sites {
 
         assertThat(eureka.list("/apps")).containsExactly("ORDERS a " + status);
         assertThat(site.list("orders")).hasSize(listed).allMatch(each -> each.getHealthy() == isHealthy);
-        assertThat(eureka.status("PUT /apps/ORDERS/a")).isEqualTo(200);
+        assertThat(eureka.status("PUT /apps/ORDERS/a")).isEqualTo(status.equals("UNKNOWN") ? 404 : 200);
     }
 
     @Test
@@ -232,7 +232,7 @@ class EurekaTest extends Sites {
     }
 
     @ParameterizedTest
-    @CsvSource({"DOWN, UP", "UP, UNKNOWN"})
+    @CsvSource({"DOWN, UP", "UP, OUT_OF_SERVICE"})
     void aClientReportsItsStatusAgainWhenAnOverrideIsRemoved(String reported, String override) {
         String heartbeat = "PUT /apps/ORDERS/a?lastDirtyTimestamp=1000&status=" + reported;
         eureka.register(instance("orders", "a", 1).put("status", reported));
@@ -306,10 +306,12 @@ class EurekaTest extends Sites {
     void anInstanceWithAnotherVipAddressIsFoundUnderBothNames() {
         eureka.register(instance("orders", "a", 1).put("vipAddress", "Shop"));
 
-        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP", "SHOP a UP");
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP");
         assertThat(site.ports("Shop")).containsExactly(1);
         eureka.register(instance("orders", "a", 1).put("vipAddress", "store"));
-        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP", "STORE a UP");
+        assertThat(eureka.list("/vips/store")).containsExactly("ORDERS a UP");
+        assertThat(site.ports("Shop")).isEmpty();
+        assertThat(site.ports("orders")).containsExactly(1);
         assertThat(eureka.status("PUT /apps/ORDERS/a")).isEqualTo(200);
         assertThat(eureka.status("DELETE /apps/ORDERS/a")).isEqualTo(200);
         assertThat(eureka.list("/apps")).isEmpty();
@@ -337,6 +339,21 @@ class EurekaTest extends Sites {
                 drain.toBuilder().setService(Site.service("elsewhere/orders")).build();
         assertThat(site.operator().drain(unlisted).getPropagation().getComplete())
                 .isTrue();
+    }
+
+    @Test
+    void theDrainOfACanaryThatItsApplicationsListLacksAlsoWaitsForClients() {
+        eureka.register(instance("orders", "a", 1));
+        eureka.register(instance("orders", "canary", 2).put("vipAddress", "canary"));
+        DrainRequest drain = DrainRequest.newBuilder()
+                .setService(Site.service("orders"))
+                .setInstance(Site.key(2))
+                .build();
+
+        clocks.skip(Duration.ofSeconds(66));
+        assertThat(site.operator().drain(drain).getPropagation().getComplete()).isFalse();
+        clocks.skip(Duration.ofSeconds(66));
+        assertThat(site.operator().drain(drain).getPropagation().getComplete()).isTrue();
     }
 
     @Test
@@ -368,8 +385,8 @@ class EurekaTest extends Sites {
                 instance("orders", "a", 70_000),
                 instance("orders", "a", 1).put("ipAddr", ""),
                 instance("orders", "a", 1).put("port", "eighty"),
-                instance("orders", "a", 1).put("vipAddress", "a b"),
-                instance("orders", "a".repeat(2_000), 1));
+                instance("orders", "a", 1).put("vipAddress", "a\u0001b"),
+                instance("orders", "a".repeat(5_000), 1));
         assertThat(bad.stream().map(each -> eureka.tryToRegister(each).status()))
                 .containsOnly(400);
         assertThat(Stream.of(
@@ -384,6 +401,7 @@ class EurekaTest extends Sites {
         assertThat(Stream.of(
                                 "",
                                 "<instance>",
+                                "<!DOCTYPE a [\u0001]><instance/>",
                                 "<a>".repeat(5_000),
                                 "<!DOCTYPE a [<!ENTITY b 'c'>]><instance>&b;</instance>")
                         .map(body -> eureka.with("Content-Type", "text/xml")
@@ -410,7 +428,7 @@ class EurekaTest extends Sites {
         eureka.register(instance("orders", "b", 2));
         assertThat(eureka.status("DELETE /apps/ORDERS/a")).isEqualTo(200);
         assertThat(eureka.list("/apps/delta")).containsExactly("ORDERS a UP", "ORDERS b UP");
-        assertThat(eureka.get("/apps/delta").findValuesAsText("actionType")).containsExactly("DELETED", "MODIFIED");
+        assertThat(eureka.get("/apps/delta").findValuesAsText("actionType")).containsExactly("DELETED", "ADDED");
         assertThat(Peer.at("127.0.0.2").http(site.port(), "GET /eureka/apps/delta"))
                 .as("another host")
                 .contains("RELOAD_1_");

@@ -26,6 +26,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,11 @@ class HttpAccessTest {
             Router router = new Router();
             api.addHealthRoutes(router);
             api.addRoutes(router);
-            operator.calls(service -> Sentence.EMPTY, namespace -> false).addRoutes(router);
+            operator.calls(
+                            service -> Sentence.EMPTY,
+                            service -> CompletableFuture.completedFuture(Sentence.EMPTY),
+                            namespace -> false)
+                    .addRoutes(router);
             operator.metricsRoutes().addRoutes(router);
             return router.permissions();
         }

@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.protocol.eureka;
+package io.roster.server.core.model;
 
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The states of an instance in Eureka. Consumers call only instances that are {@link #UP}. */
-enum EurekaStatus {
+public enum EurekaStatus {
     UP,
     DOWN,
     STARTING,
@@ -14,7 +14,7 @@ enum EurekaStatus {
     UNKNOWN;
 
     /** Eureka reads any other word as {@link #UNKNOWN}. */
-    static EurekaStatus of(@Nullable String word) {
+    public static EurekaStatus of(@Nullable String word) {
         return Stream.of(values())
                 .filter(each -> each.name().equalsIgnoreCase(word))
                 .findFirst()
@@ -22,7 +22,7 @@ enum EurekaStatus {
     }
 
     /** Whether consumers of other protocols may see the instance. Not even the protection threshold lists the others. */
-    boolean isEnabled() {
+    public boolean isEnabled() {
         return this != STARTING && this != OUT_OF_SERVICE;
     }
 
@@ -31,7 +31,7 @@ enum EurekaStatus {
     }
 
     /** As in Eureka, an override does not hide that an instance has reported itself as not ready. */
-    EurekaStatus overriddenBy(EurekaStatus override) {
-        return isHealthy() ? override : this;
+    EurekaStatus overriddenBy(@Nullable EurekaStatus override) {
+        return override != null && isHealthy() ? override : this;
     }
 }
