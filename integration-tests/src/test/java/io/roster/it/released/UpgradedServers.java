@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 final class UpgradedServers implements AutoCloseable {
 
     private final Path folder;
+    private final List<String> settings;
     private final List<Server> servers = new ArrayList<>();
     private final Map<Server, RosterProcess> processes = new ConcurrentHashMap<>();
     private final Map<Server, TextClient> clients = new HashMap<>();
@@ -35,7 +36,9 @@ final class UpgradedServers implements AutoCloseable {
 
     private record Server(int port, int clusterPort, Path data, Path members) {}
 
-    UpgradedServers(Path folder) {
+    /** @param settings options for the servers of all versions */
+    UpgradedServers(Path folder, String... settings) {
+        this.settings = List.of(settings);
         this.folder = folder;
     }
 
@@ -178,6 +181,7 @@ final class UpgradedServers implements AutoCloseable {
 
     private void run(Server server, Map<String, String> environment) {
         List<String> options = new ArrayList<>(List.of("--warm-start=true", "--data-dir=" + server.data()));
+        options.addAll(settings);
         if (size() > 1) {
             options.add("--cluster-port=" + server.clusterPort());
             options.add("--cluster-members=file:" + server.members());
