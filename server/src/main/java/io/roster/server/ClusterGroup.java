@@ -82,9 +82,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     /** So the first reads of a sound member need no warning. */
     private static final long FIRST_READ_TIMEOUT_MS = 1_000;
 
-    /** A copy of a small log takes less time than clients need to move. */
-    private static final int COPY_SECONDS = 3;
-
     private static final long BALANCE_MS = 1_000;
     private static final long REMOVED_CHECK_MS = 200;
     private static final long LEFT_CHECK_MS = 20;
@@ -105,12 +102,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final FeedService service;
     private final Cluster cluster;
     private final SharedFailures failures;
+    private final Dismissal dismissal;
     private volatile boolean isLeaving;
-
-    /** Written by the loop of the base, which also owns the next field. */
-    private volatile boolean isDismissing;
-
-    private int copyingSeconds;
 
     /** Whether this server has the persistent instances, and knows which of them fail their checks. */
     private volatile boolean hasFailures;
@@ -171,6 +164,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 base.workers());
         this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
         this.failures = new SharedFailures(questions, node.registry(), node.activeChecks(), () -> hasFailures);
+        this.dismissal = new Dismissal(cluster, membership, durable);
         Majority.warnIfEven(members.size());
     }
 
@@ -309,19 +303,19 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     @Override
     public boolean isDismissing() {
-        return isDismissing;
+        return dismissal.isActive();
     }
 
     @Override
     public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
         base.every(BALANCE_MS, () -> {
-            if (hasFailures || !hasData()) {
-                followRemoval(acceptAll, acceptHealthChecks);
-            } else {
+            if (!hasFailures && hasData()) {
                 var unused =
                         failures.fetchLate(base.node().activeChecks().isOn()).thenRun(() -> hasFailures = true);
+            } else if (!isLeaving) {
+                dismissal.onSecond(acceptAll, acceptHealthChecks);
             }
-            if (isDismissing) {
+            if (dismissal.isActive()) {
                 protocols.forEach(Protocol::dismiss);
             } else {
                 balanceClients(protocols);
@@ -359,27 +353,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         }
         while (protocols.stream().anyMatch(Protocol::awaitsLeavingClients) && System.nanoTime() - endNs < 0) {
             TimeUnit.MILLISECONDS.sleep(LEFT_CHECK_MS);
-        }
-    }
-
-    /** A server that was removed, or that lacks the data of the others, answers only health checks and operators. */
-    private void followRemoval(Runnable acceptAll, Runnable acceptHealthChecks) {
-        DurableStore durable = base.durable();
-        copyingSeconds = durable != null && durable.isCopying() ? copyingSeconds + 1 : 0;
-        if (isLeaving || (cluster.isRemoved() || copyingSeconds > COPY_SECONDS) == isDismissing) {
-            return;
-        }
-        isDismissing = !isDismissing;
-        if (isDismissing) {
-            log.warn(
-                    "this server {}: clients are asked to connect to another server",
-                    cluster.isRemoved() ? "was removed from its cluster" : "lacks the data of another member");
-            membership.phase(MemberInfo.Phase.JOINING);
-            acceptHealthChecks.run();
-        } else {
-            log.info("this server is a full member of its cluster again");
-            acceptAll.run();
-            membership.phase(MemberInfo.Phase.SERVING);
         }
     }
 
