@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Closer;
+import io.roster.it.fixture.Seed;
 import io.roster.it.fixture.eureka.EurekaServerProcess;
 import io.roster.it.fixture.server.TestServer;
 import java.io.IOException;
@@ -30,7 +31,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EurekaOracleIT {
 
-    private static final long FIRST_SEED = Long.getLong("roster.seed", 1);
     private static final int SEQUENCES = Integer.getInteger("roster.eureka.sequences", 500);
 
     private final Closer servers = Closer.create();
@@ -54,7 +54,7 @@ class EurekaOracleIT {
     @TestFactory
     Stream<DynamicTest> generatedSequencesGetTheSameResponses() {
         return LongStream.range(0, SEQUENCES)
-                .map(each -> FIRST_SEED + each)
+                .map(each -> Seed.VALUE + each)
                 .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, new Sequence(eureka, roster, seed)::run));
     }
 

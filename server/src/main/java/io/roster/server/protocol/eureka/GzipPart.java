@@ -51,8 +51,9 @@ final class GzipPart {
 
     /** A few bytes without compression (RFC 1951, 3.2.4). */
     static GzipPart stored(byte[] plain) {
-        ByteBuffer block = littleEndian(1 + 2 * Short.BYTES + plain.length);
-        block.put((byte) 0)
+        ByteBuffer block = ByteBuffer.allocate(1 + 2 * Short.BYTES + plain.length);
+        block.order(ByteOrder.LITTLE_ENDIAN)
+                .put((byte) 0)
                 .putShort(Shorts.checkedCast(plain.length))
                 .putShort((short) ~plain.length)
                 .put(plain);
@@ -80,10 +81,6 @@ final class GzipPart {
         } finally {
             inflater.end();
         }
-    }
-
-    private static ByteBuffer littleEndian(int bytes) {
-        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** The flush ends the output at a whole byte without ending the stream. */
@@ -135,7 +132,8 @@ final class GzipPart {
         }
 
         byte[] bytes() {
-            return littleEndian(EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES)
+            return ByteBuffer.allocate(EMPTY_LAST_BLOCK.length + 2 * Integer.BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
                     .put(EMPTY_LAST_BLOCK)
                     .putInt(crc)
                     .putInt(plainLength)

@@ -16,6 +16,7 @@ import io.roster.server.transport.http.HttpError;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Objects;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
@@ -55,8 +56,9 @@ final class RegistrationParser {
             throw HttpError.of(413, "The registration is too large. It may have at most " + MAX_BYTES + " bytes.");
         }
         exchange.reserve((long) TREE_BYTES * body.length);
-        boolean isXml =
-                Objects.requireNonNullElse(exchange.header("Content-Type"), "").contains("xml");
+        boolean isXml = Objects.requireNonNullElse(exchange.header("Content-Type"), "")
+                .toLowerCase(Locale.ROOT)
+                .contains("xml");
         try {
             JsonNode instance = (isXml ? xml(body) : json(body)).path("instance");
             if (instance instanceof ObjectNode fields) {

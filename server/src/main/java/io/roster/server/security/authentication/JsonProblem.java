@@ -26,7 +26,7 @@ public record JsonProblem(String problem, String expected) {
 
     private static final Pattern DUPLICATE = Pattern.compile("Duplicate (?:field|Object property) ['\"](\\w+)['\"]");
 
-    /** @param format what the whole file should be */
+    /** Describes a failure. The format says what the whole input should be. */
     public static JsonProblem of(JsonProcessingException failure, String format) {
         List<JsonMappingException.Reference> path =
                 failure instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
