@@ -38,6 +38,9 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
     /** Half of the longest answer. */
     private static final int MAX_RECORD_BYTES = 32_768;
 
+    /** The TXT records of one service. A response has room for a sixteenth of them. */
+    private static final int MAX_SERVICE_BYTES = 1 << 20;
+
     /** HAProxy divides SRV weights by 256 and rounds up. So it gets 200, and is exact in steps of half a percent. */
     private static final int LARGEST_WEIGHT = 200 * 256;
 
@@ -115,6 +118,7 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
     /** For each instance its address and its metadata, as far as they fit. */
     private RecordSet texts(List<Instance> instances) {
         List<RecordSet.Entry> entries = new ArrayList<>();
+        int bytes = 0;
         for (Instance instance : instances) {
             List<String> texts = new ArrayList<>();
             int room = MAX_RECORD_BYTES;
@@ -129,6 +133,10 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
             if (!texts.isEmpty()) {
                 entries.add(new RecordSet.Entry(
                         instance.weight(), new TXTRecord(Name.root, DClass.IN, settings.ttlSeconds(), texts)));
+            }
+            bytes += MAX_RECORD_BYTES - room;
+            if (bytes >= MAX_SERVICE_BYTES) {
+                break;
             }
         }
         return new RecordSet(entries);
@@ -151,7 +159,8 @@ record ServiceRecords(DnsZones zones, DnsSettings settings) {
             if (each >= ' ' && each < 127 && each != '\\') {
                 escaped.append((char) each);
             } else {
-                escaped.append(String.format("\\%03d", each & 0xff));
+                int value = each & 0xff;
+                escaped.append('\\').append(value / 100).append(value / 10 % 10).append(value % 10);
             }
         }
         return escaped.toString();
