@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
+import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -204,5 +205,11 @@ final class SubscriptionState {
     private record StartupGraceKey(Encoder encoder, View view) {}
 
     /** A cached result of the encoder, so that null is cached, too. */
-    private record Encoded(@Nullable Object message) {}
+    private record Encoded(@Nullable Object message) implements LargeValue {
+
+        @Override
+        public int bytes() {
+            return message instanceof LargeValue large ? large.bytes() : 0;
+        }
+    }
 }

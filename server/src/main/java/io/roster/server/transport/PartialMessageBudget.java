@@ -44,6 +44,9 @@ public final class PartialMessageBudget {
     /** No decoder passes more on. A longer request consists of escapes, or is rejected. */
     private static final int MAX_DECODED_BYTES = 11 << 20;
 
+    /** Results up to this size are not counted, so that usual reads succeed while the budget is used up. */
+    private static final int SMALL_RESULT_BYTES = 256 << 10;
+
     private static final String SETTING = "max-partial-message-bytes";
     private static final long RETRY_AFTER_MS = 1_000;
 
@@ -195,6 +198,21 @@ public final class PartialMessageBudget {
          */
         public void onDecoding(long length, long elementBytes) {
             growTo(memoryFor(length) + elementBytes);
+        }
+
+        /**
+         * Reserves further memory for data that waits to be encoded as the response. Alone, any amount fits.
+         *
+         * @throws RegistryException RESOURCE_EXHAUSTED, with a time to try again
+         */
+        public void onResult(long bytes) {
+            if (bytes > SMALL_RESULT_BYTES) {
+                growTo(Math.min(reservedBytes() + bytes, maxLongBytes / 2));
+            }
+        }
+
+        private synchronized long reservedBytes() {
+            return reserved;
         }
 
         private void growTo(long bytes) {

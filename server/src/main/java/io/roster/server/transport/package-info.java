@@ -11,6 +11,9 @@
  * on an event loop that cannot wait for a turn. A long request counts three times from its first bytes, so few arrive
  * at once. It shares that memory with {@code UnreadResponses}, which keeps the direct memory of both near a twelfth of
  * the heap. The cluster port is outside this budget, so clients cannot block replication.
+ *
+ * <p>A response that grows with stored data is built on the heap only up to a limit; see {@code ResponseSize}. A larger
+ * one is written piece by piece into buffers that {@code UnreadResponses} counts.
  */
 @NullMarked
 package io.roster.server.transport;

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.api;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.roster.proto.v1.Diff;
@@ -19,6 +22,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +34,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes lists and differences for the native protocol. Each list is encoded once; pushes, replies to queries and
+ * Encodes lists and differences for the native protocol. A list is encoded once, up to
+ * {@link ResponseSize#SHARED_BYTES}; pushes, replies to queries and
  * unary responses share the bytes. A list of more than {@value #PART_BYTES} bytes is split into several messages for clients
  * that accept parts, because clients limit the size of a message. Stateless; thread: any.
  */
@@ -91,13 +96,15 @@ public final class NativeEncoder implements Encoder {
     @Override
     public EncodedMessage full(ServiceSnapshot snapshot, View view) {
         return encodedList(snapshot, view, inParts)
-                .messages(part -> part.withHead(head(ServerMessage.SNAPSHOT_FIELD_NUMBER, part.length())));
+                .messages(part ->
+                        part.withHead(EncodedMessage.fieldHead(ServerMessage.SNAPSHOT_FIELD_NUMBER, part.length())));
     }
 
     @Override
     public EncodedMessage fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
         return encodedList(snapshot, view, inParts).messages(part -> {
-            byte[] head = head(ServerMessage.SNAPSHOT_FIELD_NUMBER, STARTUP_GRACE.length + part.length());
+            byte[] head =
+                    EncodedMessage.fieldHead(ServerMessage.SNAPSHOT_FIELD_NUMBER, STARTUP_GRACE.length + part.length());
             byte[] flagged = Arrays.copyOf(head, head.length + STARTUP_GRACE.length);
             System.arraycopy(STARTUP_GRACE, 0, flagged, head.length, STARTUP_GRACE.length);
             return part.withHead(flagged);
@@ -119,10 +126,18 @@ public final class NativeEncoder implements Encoder {
         if (!change.view().isAll()) {
             diff.setView(view(change.view()));
         }
-        change.upserted().forEach(instance -> diff.addUpserted(instance(instance)));
+        long bytes = 0;
+        for (Instance instance : change.upserted()) {
+            io.roster.proto.v1.Instance message = instance(instance);
+            bytes += message.getSerializedSize();
+            if (bytes > PART_BYTES) {
+                return null;
+            }
+            diff.addUpserted(message);
+        }
         change.removed().forEach(key -> diff.addRemoved(key(key)));
-        byte[] encoded = ServerMessage.newBuilder().setDiff(diff).build().toByteArray();
-        return encoded.length > PART_BYTES ? null : EncodedMessage.shared(encoded);
+        ServerMessage message = ServerMessage.newBuilder().setDiff(diff).build();
+        return message.getSerializedSize() > PART_BYTES ? null : EncodedMessage.shared(message.toByteArray());
     }
 
     /** A list as the response to a unary call. */
@@ -189,21 +204,48 @@ public final class NativeEncoder implements Encoder {
 
     private static EncodedList encode(ServiceSnapshot snapshot, View view, int partBytes) {
         SelectedInstances listing = snapshot.select(view);
+        List<Instance> instances = listing.instances();
+        Snapshot.Builder fields = start(snapshot, view, listing);
         List<EncodedMessage> parts = new ArrayList<>(1);
-        Snapshot.Builder part = start(snapshot, view, listing);
-        long bytes = 0;
-        for (Instance instance : listing.instances()) {
-            io.roster.proto.v1.Instance message = instance(instance);
-            if (bytes + message.getSerializedSize() > partBytes) {
-                parts.add(EncodedMessage.shared(part.setMore(true).build().toByteArray()));
-                part = start(snapshot, view, listing);
-                bytes = 0;
+        long total = 0;
+        int next = 0;
+        do {
+            int first = next;
+            long bytes = 0;
+            List<byte[]> kept = new ArrayList<>();
+            for (; next < instances.size(); next++) {
+                byte[] element = element(instances.get(next));
+                if (next > first && bytes + element.length > partBytes) {
+                    break;
+                }
+                bytes += element.length;
+                total += element.length;
+                if (total <= ResponseSize.SHARED_BYTES) {
+                    kept.add(element);
+                }
             }
-            part.addInstances(message);
-            bytes += message.getSerializedSize();
-        }
-        parts.add(EncodedMessage.shared(part.build().toByteArray()));
+            byte[] head = fields.setMore(next < instances.size()).build().toByteArray();
+            if (total <= ResponseSize.SHARED_BYTES) {
+                kept.add(0, head);
+                parts.add(EncodedMessage.shared(Bytes.concat(kept.toArray(byte[][]::new))));
+            } else {
+                List<byte[]> elements = Lists.transform(instances.subList(first, next), NativeEncoder::element);
+                parts.add(EncodedMessage.streamed(Iterables.concat(List.of(head), elements), head.length + bytes));
+            }
+        } while (next < instances.size());
         return new EncodedList(List.copyOf(parts));
+    }
+
+    /** An instance as an element of the repeated field of a Snapshot. */
+    private static byte[] element(Instance instance) {
+        io.roster.proto.v1.Instance message = instance(instance);
+        byte[] element = new byte[CodedOutputStream.computeMessageSize(Snapshot.INSTANCES_FIELD_NUMBER, message)];
+        try {
+            CodedOutputStream.newInstance(element).writeMessage(Snapshot.INSTANCES_FIELD_NUMBER, message);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return element;
     }
 
     private static Snapshot.Builder start(ServiceSnapshot snapshot, View view, SelectedInstances listing) {
@@ -218,20 +260,6 @@ public final class NativeEncoder implements Encoder {
             message.setView(view(view));
         }
         return message;
-    }
-
-    /** The tag and the length prefix of an embedded message. */
-    private static byte[] head(int field, int length) {
-        int size = CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt32SizeNoTag(length);
-        byte[] head = new byte[size];
-        try {
-            CodedOutputStream output = CodedOutputStream.newInstance(head);
-            output.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            output.writeUInt32NoTag(length);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        return head;
     }
 
     public static ServiceRef ref(ServiceName name) {

@@ -3,6 +3,7 @@
 package io.roster.server.admin.metrics;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ListConsumer;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,10 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
         private final Iterator<List<ServiceName>> batches;
         private final boolean inherits;
         private final BiFunction<ServiceName, Instance, ScrapeTarget> target;
-        private final List<ScrapeTarget> targets = new ArrayList<>();
+
+        /** The labels of a target are created only while it is encoded. */
+        private final List<Supplier<ScrapeTarget>> targets = new ArrayList<>();
+
         private int services;
 
         /** @param inherits false among all namespaces, where an instance is a target only in its own one */
@@ -75,15 +80,23 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
 
         void collect() {
             if (!batches.hasNext()) {
-                exchange.json(200, targets);
+                exchange.json(200, Lists.transform(targets, Supplier::get));
                 return;
             }
-            List<CompletableFuture<ServiceFacts>> batch =
-                    batches.next().stream().map(registry::facts).toList();
+            List<CompletableFuture<ServiceFacts>> batch = batches.next().stream()
+                    .map(name -> registry.facts(name).thenApply(this::reserve))
+                    .toList();
             exchange.answerWhen(CompletableFuture.allOf(batch.toArray(new CompletableFuture<?>[0])), done -> {
                 batch.stream().map(CompletableFuture::join).forEach(this::add);
                 collect();
             });
+        }
+
+        private ServiceFacts reserve(ServiceFacts facts) {
+            for (ServiceFacts level = facts; level != null; level = level.parent()) {
+                exchange.reserveList(level.instances());
+            }
+            return facts;
         }
 
         private void add(ServiceFacts facts) {
@@ -94,7 +107,8 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
                         "the services have more than " + MAX_TARGETS
                                 + " instances together. Ask for one service or one namespace.");
             }
-            instances.forEach(instance -> targets.add(target.apply(facts.service(), instance)));
+            ServiceName service = facts.service();
+            instances.forEach(instance -> targets.add(() -> target.apply(service, instance)));
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.Any;
 import io.grpc.ServerCall;
 import io.roster.proto.xds.DeltaDiscoveryRequest;
@@ -50,11 +51,21 @@ final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> 
     @Override
     protected EncodedMessage response(
             DiscoveryType type, Map<String, Any> resources, List<String> missing, long nonce) {
-        DeltaDiscoveryResponse.Builder response =
-                DeltaDiscoveryResponse.newBuilder().addAllRemovedResources(missing);
-        resources.forEach((name, resource) -> response.addResources(
-                Resource.newBuilder().setName(name).setVersion("1").setResource(resource)));
-        return new EncodedMessage(head(type, "1", nonce), response.build().toByteArray());
+        byte[] removed = DeltaDiscoveryResponse.newBuilder()
+                .addAllRemovedResources(missing)
+                .build()
+                .toByteArray();
+        Iterable<byte[]> added = Iterables.transform(
+                resources.entrySet(),
+                each -> DeltaDiscoveryResponse.newBuilder()
+                        .addResources(Resource.newBuilder()
+                                .setName(each.getKey())
+                                .setVersion("1")
+                                .setResource(each.getValue()))
+                        .build()
+                        .toByteArray());
+        return EncodedMessage.ofPieces(Iterables.concat(added, List.of(removed)))
+                .withPlainHead(head(type, "1", nonce));
     }
 
     @Override

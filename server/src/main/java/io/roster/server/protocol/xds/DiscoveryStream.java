@@ -3,6 +3,7 @@
 package io.roster.server.protocol.xds;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
@@ -23,6 +24,7 @@ import io.roster.server.push.Outbox;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.Text;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.StreamCall;
@@ -33,6 +35,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,19 +168,30 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
             added.forEach(name -> subscribeToEndpoints(name, have));
             return;
         }
-        Map<String, Any> found = new LinkedHashMap<>();
+        Map<String, ServiceName> found = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
         for (String name : all ? subscription.names() : added) {
             ServiceName service = readable(name);
             if (service == null) {
                 missing.add(name);
             } else {
-                found.put(name, subscription.type().resource(name, ResourceNames.of(service)));
+                found.put(name, service);
             }
         }
         long nonce = ++lastNonce;
         subscription.sent(nonce);
-        out().send(response(subscription.type(), found, missing, nonce));
+        DiscoveryType type = subscription.type();
+        EncodedMessage response = response(
+                type,
+                Maps.asMap(
+                        found.keySet(),
+                        name -> type.resource(name, ResourceNames.of(Objects.requireNonNull(found.get(name))))),
+                missing,
+                nonce);
+        if (response.length() > ResponseSize.SHARED_BYTES && !out().hasRoomFor(response)) {
+            throw out().refusal();
+        }
+        out().send(response);
     }
 
     /** The service with a name if the client may read it, or null. Services that do not exist yet can be asked for. */
@@ -245,7 +259,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
         @Override
         public boolean hasRoomFor(Object message) {
-            return out().hasRoomFor(EncodedMessage.of(((EndpointEncoder.Encoded) message).resources()));
+            return out().hasRoomFor(message);
         }
 
         @Override
@@ -253,9 +267,16 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
             EndpointEncoder.Encoded list = (EndpointEncoder.Encoded) message;
             long nonce = ++lastNonce;
             subscription(DiscoveryType.ENDPOINTS).sent(nonce, list.service());
-            byte[] resources =
-                    encoder.named(list, subscription(DiscoveryType.ENDPOINTS).namesOf(list.service()));
-            out().send(new EncodedMessage(head(DiscoveryType.ENDPOINTS, list.version(), nonce), resources));
+            EncodedMessage response = encoder.response(
+                    head(DiscoveryType.ENDPOINTS, list.version(), nonce),
+                    list,
+                    subscription(DiscoveryType.ENDPOINTS).namesOf(list.service()));
+            if (response.length() > ResponseSize.MAX_BYTES) {
+                // Later, because the outbox is still sending.
+                loop().execute(() -> refuse(ResponseSize.tooLarge()));
+            } else {
+                out().send(response);
+            }
         }
 
         @Override

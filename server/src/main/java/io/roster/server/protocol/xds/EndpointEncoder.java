@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.roster.proto.xds.ClusterLoadAssignment;
 import io.roster.proto.xds.DeltaDiscoveryResponse;
 import io.roster.proto.xds.DiscoveryResponse;
@@ -17,7 +18,9 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
+import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the endpoints of a service once for all streams of a kind. Each stream adds the other fields of the response. */
@@ -25,13 +28,13 @@ enum EndpointEncoder implements Encoder {
     STATE_OF_THE_WORLD,
     DELTA;
 
-    /** The endpoints of a service: the field {@code resources} of a response. */
+    /** The endpoints of a service, and the start of their resource under its shortest name. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Encoded(ServiceName service, String version, byte[] resources) implements LargeValue {
+    record Encoded(ServiceName service, String version, byte[] start, EncodedMessage endpoints) implements LargeValue {
 
         @Override
         public int bytes() {
-            return resources.length;
+            return start.length + endpoints.length();
         }
     }
 
@@ -47,54 +50,57 @@ enum EndpointEncoder implements Encoder {
 
     @Override
     public Object full(ServiceSnapshot snapshot, View view) {
-        Any endpoints = Any.pack(EndpointList.of(snapshot));
+        EncodedMessage endpoints = EndpointList.of(snapshot);
         String version = version(snapshot.epoch(), snapshot.revision());
         return new Encoded(
-                snapshot.service(), version, resource(ResourceNames.of(snapshot.service()), version, endpoints));
+                snapshot.service(),
+                version,
+                start(ResourceNames.of(snapshot.service()), version, endpoints),
+                endpoints);
     }
 
-    /** The field {@code resources} with a list once for each name. Only the shortest name is encoded in advance. */
-    byte[] named(Encoded list, Collection<String> names) {
+    /** A response with a list once for each name, after the other fields. The endpoints are not copied. */
+    EncodedMessage response(byte[] head, Encoded list, Collection<String> names) {
         if (names.size() == 1 && names.contains(ResourceNames.of(list.service()))) {
-            return list.resources();
+            return list.endpoints().withPlainHead(Bytes.concat(head, list.start()));
         }
-        Any endpoints = endpointsOf(list);
-        return Bytes.concat(names.stream()
-                .map(name -> resource(name, list.version(), renamed(endpoints, name)))
-                .toArray(byte[][]::new));
+        List<EncodedMessage> resources = names.stream()
+                .map(name -> list.endpoints().withPlainHead(start(name, list.version(), list.endpoints())))
+                .toList();
+        return EncodedMessage.streamed(
+                        Iterables.concat(Lists.transform(resources, EncodedMessage::pieces)),
+                        resources.stream().mapToLong(EncodedMessage::length).sum())
+                .withPlainHead(head);
     }
 
-    private Any endpointsOf(Encoded list) {
-        try {
-            return this == STATE_OF_THE_WORLD
-                    ? DiscoveryResponse.parseFrom(list.resources()).getResources(0)
-                    : DeltaDiscoveryResponse.parseFrom(list.resources())
-                            .getResources(0)
-                            .getResource();
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
+    /** An element of the field {@code resources} up to its endpoints, which are last in each nested message. */
+    private byte[] start(String name, String version, EncodedMessage endpoints) {
+        byte[] assignment =
+                ClusterLoadAssignment.newBuilder().setClusterName(name).build().toByteArray();
+        byte[] any = nest(
+                Any.newBuilder().setTypeUrl(DiscoveryType.ENDPOINTS.url()),
+                Any.VALUE_FIELD_NUMBER,
+                assignment,
+                endpoints);
+        if (this == STATE_OF_THE_WORLD) {
+            return nest(DiscoveryResponse.newBuilder(), DiscoveryResponse.RESOURCES_FIELD_NUMBER, any, endpoints);
         }
+        byte[] resource = nest(
+                Resource.newBuilder().setName(name).setVersion(version),
+                Resource.RESOURCE_FIELD_NUMBER,
+                any,
+                endpoints);
+        return nest(
+                DeltaDiscoveryResponse.newBuilder(),
+                DeltaDiscoveryResponse.RESOURCES_FIELD_NUMBER,
+                resource,
+                endpoints);
     }
 
-    /** In protobuf the last value of a field wins, so the endpoints need not be parsed. */
-    private static Any renamed(Any endpoints, String name) {
-        ByteString field =
-                ClusterLoadAssignment.newBuilder().setClusterName(name).build().toByteString();
-        return endpoints.toBuilder()
-                .setValue(endpoints.getValue().concat(field))
-                .build();
-    }
-
-    private byte[] resource(String name, String version, Any endpoints) {
-        return this == STATE_OF_THE_WORLD
-                ? DiscoveryResponse.newBuilder().addResources(endpoints).build().toByteArray()
-                : DeltaDiscoveryResponse.newBuilder()
-                        .addResources(Resource.newBuilder()
-                                .setName(name)
-                                .setVersion(version)
-                                .setResource(endpoints))
-                        .build()
-                        .toByteArray();
+    /** The start of a message whose last field consists of {@code inner} and the endpoints. */
+    private static byte[] nest(Message.Builder outer, int field, byte[] inner, EncodedMessage endpoints) {
+        return Bytes.concat(
+                outer.build().toByteArray(), EncodedMessage.fieldHead(field, inner.length + endpoints.length()), inner);
     }
 
     /** xDS always sends all endpoints of a service. */

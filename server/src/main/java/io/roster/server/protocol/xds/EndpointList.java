@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Iterables;
 import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt32Value;
@@ -19,6 +20,9 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TrafficShare;
 import io.roster.server.core.model.View;
 import io.roster.server.text.Host;
+import io.roster.server.text.Text;
+import io.roster.server.transport.grpc.EncodedMessage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,38 +48,61 @@ final class EndpointList {
     private EndpointList() {}
 
     /**
-     * The endpoints of a service. All count as healthy, so that only the protection threshold decides about unhealthy ones.
+     * The field {@code endpoints} of a ClusterLoadAssignment.
+     * All count as healthy, so that only the protection threshold decides about unhealthy ones.
      *
      * @param snapshot the list for a consumer with the dialect of xDS
      */
-    static ClusterLoadAssignment of(ServiceSnapshot snapshot) {
+    static EncodedMessage of(ServiceSnapshot snapshot) {
         List<Instance> instances = snapshot.select(VIEW).instances();
         // grpc-java reads the weight of a locality as a signed number.
         int scale = Math.min(LARGEST_WEIGHT, Integer.MAX_VALUE / Math.max(1, instances.size()));
-        // The key is encoded, because strings with unpaired surrogates may differ only before that.
-        Map<ByteString, LocalityLbEndpoints.Builder> localities = new LinkedHashMap<>();
+        Map<Place, List<TrafficShare>> localities = new LinkedHashMap<>();
         for (TrafficShare share : TrafficShare.of(instances, scale)) {
-            Locality locality = locality(share.instance());
-            LocalityLbEndpoints.Builder endpoints = localities.computeIfAbsent(
-                    locality.toByteString(),
-                    first -> LocalityLbEndpoints.newBuilder().setLocality(locality));
-            endpoints
-                    .addLbEndpoints(endpoint(share))
-                    .setLoadBalancingWeight(
-                            UInt32Value.of(endpoints.getLoadBalancingWeight().getValue() + share.weight()));
+            localities
+                    .computeIfAbsent(Place.of(share.instance()), first -> new ArrayList<>(1))
+                    .add(share);
         }
-        ClusterLoadAssignment.Builder assignment =
-                ClusterLoadAssignment.newBuilder().setClusterName(ResourceNames.of(snapshot.service()));
-        localities.values().forEach(assignment::addEndpoints);
-        return assignment.build();
+        return EncodedMessage.ofPieces(Iterables.transform(List.copyOf(localities.values()), EndpointList::encode));
     }
 
-    private static Locality locality(Instance instance) {
-        return Locality.newBuilder()
-                .setRegion(instance.metadata().getOrDefault(REGION, ""))
-                .setZone(instance.metadata().getOrDefault(ZONE, instance.key().cluster()))
-                .setSubZone(instance.weight() == 1 ? "" : "weight " + instance.weight())
-                .build();
+    /** The endpoints of one locality. */
+    private static byte[] encode(List<TrafficShare> shares) {
+        LocalityLbEndpoints.Builder endpoints = LocalityLbEndpoints.newBuilder()
+                .setLocality(Place.of(shares.get(0).instance()).locality());
+        int weight = 0;
+        for (TrafficShare share : shares) {
+            endpoints.addLbEndpoints(endpoint(share));
+            weight += share.weight();
+        }
+        return ClusterLoadAssignment.newBuilder()
+                .addEndpoints(endpoints.setLoadBalancingWeight(UInt32Value.of(weight)))
+                .build()
+                .toByteArray();
+    }
+
+    /** What the instances of a locality have in common. */
+    private record Place(String region, String zone, double weight) {
+
+        static Place of(Instance instance) {
+            return new Place(
+                    asSent(instance.metadata().getOrDefault(REGION, "")),
+                    asSent(instance.metadata().getOrDefault(ZONE, instance.key().cluster())),
+                    instance.weight());
+        }
+
+        /** Strings with unpaired surrogates may differ only until they are encoded. */
+        private static String asSent(String text) {
+            return Text.isValue(text) ? text : ByteString.copyFromUtf8(text).toStringUtf8();
+        }
+
+        Locality locality() {
+            return Locality.newBuilder()
+                    .setRegion(region)
+                    .setZone(zone)
+                    .setSubZone(weight == 1 ? "" : "weight " + weight)
+                    .build();
+        }
     }
 
     private static LbEndpoint endpoint(TrafficShare share) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.xds;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.protobuf.Any;
 import io.grpc.ServerCall;
@@ -58,12 +59,13 @@ final class FullDiscoveryStream extends DiscoveryStream<DiscoveryRequest> {
     @Override
     protected EncodedMessage response(
             DiscoveryType type, Map<String, Any> resources, List<String> missing, long nonce) {
-        return new EncodedMessage(
-                head(type, "1", nonce),
-                DiscoveryResponse.newBuilder()
-                        .addAllResources(resources.values())
-                        .build()
-                        .toByteArray());
+        return EncodedMessage.ofPieces(Iterables.transform(
+                        resources.values(),
+                        each -> DiscoveryResponse.newBuilder()
+                                .addResources(each)
+                                .build()
+                                .toByteArray()))
+                .withPlainHead(head(type, "1", nonce));
     }
 
     @Override

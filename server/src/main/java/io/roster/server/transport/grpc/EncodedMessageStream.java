@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
+import com.google.common.collect.Iterators;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An encoded message as gRPC reads it: with a known length, and with only one copy of the bytes. Used by one thread.
@@ -15,6 +19,9 @@ final class EncodedMessageStream extends InputStream implements KnownLength, Dra
 
     private final EncodedMessage message;
     private int position;
+
+    /** Null until the first read; gRPC drains the message instead. */
+    private @Nullable InputStream pieces;
 
     EncodedMessageStream(EncodedMessage message) {
         this.message = message;
@@ -36,18 +43,22 @@ final class EncodedMessageStream extends InputStream implements KnownLength, Dra
     }
 
     @Override
-    public int read() {
+    public int read() throws IOException {
         byte[] one = new byte[1];
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override
-    public int read(byte[] buffer, int offset, int length) {
-        byte[] part = position < message.head().length ? message.head() : message.tail();
-        int from = position < message.head().length ? position : position - message.head().length;
-        int count = Math.min(length, part.length - from);
-        System.arraycopy(part, from, buffer, offset, count);
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+        if (pieces == null) {
+            pieces = new SequenceInputStream(Iterators.asEnumeration(
+                    Iterators.transform(message.pieces().iterator(), ByteArrayInputStream::new)));
+        }
+        if (available() == 0) {
+            return length == 0 ? 0 : -1;
+        }
+        int count = pieces.read(buffer, offset, length);
         position += count;
-        return count == 0 && length > 0 ? -1 : count;
+        return count;
     }
 }

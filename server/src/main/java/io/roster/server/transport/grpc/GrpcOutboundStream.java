@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
@@ -94,6 +95,12 @@ public final class GrpcOutboundStream implements OutboundStream {
         if (closed) {
             return;
         }
+        int size = UnaryCallLimiter.size(message);
+        // Writing it takes long, and other loops must not find the same room meanwhile.
+        boolean isCountedFirst = size > ResponseSize.SHARED_BYTES;
+        if (isCountedFirst) {
+            count(size);
+        }
         if (message instanceof EncodedMessage encoded) {
             for (EncodedMessage part = encoded; part != null; part = part.next()) {
                 sendPart(part);
@@ -101,11 +108,16 @@ public final class GrpcOutboundStream implements OutboundStream {
         } else {
             call.sendMessage(message);
         }
-        int size = UnaryCallLimiter.size(message);
-        if (size > UnreadResponses.SMALL_BYTES && !call.isReady()) {
-            unread += size;
-            connection.responses().add(size);
+        if (isCountedFirst) {
+            onProgress();
+        } else if (size > UnreadResponses.SMALL_BYTES && !call.isReady()) {
+            count(size);
         }
+    }
+
+    private void count(int bytes) {
+        unread += bytes;
+        connection.responses().add(bytes);
     }
 
     private void sendPart(EncodedMessage part) {

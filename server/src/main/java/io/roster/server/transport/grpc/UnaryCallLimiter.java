@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.roster.server.core.model.LargeValue;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
 
 /**
@@ -97,11 +98,18 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements Ser
 
         @Override
         public void sendMessage(R message) {
-            if (hold(size(message) + CALL_BYTES)) {
+            int bytes = size(message);
+            // The size of a protobuf message overflows above 2 GiB.
+            boolean isTooLarge = bytes < 0 || bytes > ResponseSize.MAX_BYTES;
+            if (!isTooLarge && hold(bytes + CALL_BYTES)) {
                 super.sendMessage(message);
             } else {
                 isRefused = true;
-                GrpcErrors.close(delegate(), connection.responses().refusal());
+                GrpcErrors.close(
+                        delegate(),
+                        isTooLarge
+                                ? ResponseSize.tooLarge()
+                                : connection.responses().refusal());
             }
         }
 

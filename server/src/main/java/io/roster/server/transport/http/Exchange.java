@@ -18,6 +18,7 @@ import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -43,6 +44,9 @@ public final class Exchange {
 
     /** The longest time for which an answer is held back. */
     private static final long MAX_WAIT_MS = 30_000;
+
+    /** An element of a result and the objects that are derived from it, by estimate. */
+    private static final long RESULT_ELEMENT_BYTES = 256;
 
     private static final byte[] NOTHING = new byte[0];
 
@@ -128,6 +132,25 @@ public final class Exchange {
         if (reserved != null) {
             reserved.decode(bytes);
         }
+    }
+
+    /**
+     * Reserves memory for a result that waits for a thread to encode it. Otherwise any number of results could pile up.
+     * It must be called before the response.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if other requests have used up the memory
+     */
+    public void reserveResult(long bytes) {
+        RequestBody reserved = received;
+        if (reserved != null) {
+            reserved.reserveResult(bytes);
+        }
+    }
+
+    /** The same for a list of small objects, such as the registrations of a service. Returns the list. */
+    public <T> List<T> reserveList(List<T> result) {
+        reserveResult(RESULT_ELEMENT_BYTES * result.size());
+        return result;
     }
 
     /** The request is answered, or its answer is held back: it needs no more memory. */

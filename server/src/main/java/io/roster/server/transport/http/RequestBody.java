@@ -149,6 +149,11 @@ final class RequestBody {
         reserve(() -> memory.onDecoding(length, elementBytes));
     }
 
+    /** See {@link PartialMessageBudget.Reservation#onResult}. */
+    void reserveResult(long bytes) {
+        memory.onResult(bytes);
+    }
+
     /** Ends the reservation: the request is answered, or has ended. Calling it again has no effect. */
     void release() {
         memory.release();

@@ -5,6 +5,7 @@ package io.roster.server.transport.http;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseBuffer extends OutputStream {
 
-    /** The largest body must have fewer than 1,024 chunks, or Netty copies it. */
     private static final int CHUNK_BYTES = 128 << 10;
+
+    /** Chunks grow with the body, by one unit for this many. Netty copies a body of more than 1,024 chunks. */
+    private static final int GROWTH = 64;
 
     private static final byte[] NOTHING = new byte[0];
 
@@ -96,6 +99,11 @@ final class ResponseBuffer extends OutputStream {
         return isRejected;
     }
 
+    /** Whether the body was rejected for its own size. */
+    boolean isTooLarge() {
+        return countedBytes + tailLength > ResponseSize.MAX_BYTES;
+    }
+
     /** Frees a body that is not sent. */
     void discard() {
         chunks.forEach(ByteBuf::release);
@@ -113,7 +121,11 @@ final class ResponseBuffer extends OutputStream {
 
     private void addChunk() throws IOException {
         countTail();
-        chunks.add(allocator.directBuffer(tailLength).writeBytes(tail, 0, tailLength));
+        if (chunks.isEmpty() || !chunks.get(chunks.size() - 1).isWritable(tailLength)) {
+            int units = 1 + (int) (countedBytes / CHUNK_BYTES / GROWTH);
+            chunks.add(allocator.directBuffer(units * tailLength));
+        }
+        chunks.get(chunks.size() - 1).writeBytes(tail, 0, tailLength);
         tailLength = 0;
     }
 
@@ -121,7 +133,7 @@ final class ResponseBuffer extends OutputStream {
         if (counter == null) {
             counter = newCounter.get();
         }
-        if (isRejected || !counter.tryGrow(tailLength)) {
+        if (isRejected || isTooLarge() || !counter.tryGrow(tailLength)) {
             isRejected = true;
             throw new IOException("no memory for the response");
         }

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import java.io.IOException;
@@ -116,7 +117,7 @@ final class ResponseWriter {
         } catch (IOException failure) {
             if (buffer.isRejected()) {
                 removeEncoding();
-                return PlainApi.INSTANCE.error(unread.refusal());
+                return PlainApi.INSTANCE.error(buffer.isTooLarge() ? ResponseSize.tooLarge() : unread.refusal());
             }
             throw new UncheckedIOException(failure);
         } finally {

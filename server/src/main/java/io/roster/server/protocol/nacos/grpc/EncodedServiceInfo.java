@@ -11,6 +11,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ final class EncodedServiceInfo implements LargeValue {
     private final RisingClock clock;
     private final View view;
     private final String pushId;
-    private final EncodedMessage rest;
+    private final @Nullable EncodedMessage rest;
 
     /** The last push to a subscriber of all clusters: those of one millisecond are the same. */
     private volatile @Nullable Push shared;
@@ -34,14 +35,15 @@ final class EncodedServiceInfo implements LargeValue {
 
     /**
      * @param pushId a unique id, which the acknowledgement of this list contains
-     * @param rest the fields of the list without its clusters, and the two braces that end it and the message around it
+     * @param rest the fields of the list without its clusters, and the two braces that end it and the message around
+     *     it; null if they exceed {@link #MAX_BYTES}
      */
-    EncodedServiceInfo(ServiceSnapshot snapshot, RisingClock clock, View view, String pushId, byte[] rest) {
+    EncodedServiceInfo(ServiceSnapshot snapshot, RisingClock clock, View view, String pushId, byte @Nullable [] rest) {
         this.snapshot = snapshot;
         this.clock = clock;
         this.view = view;
         this.pushId = pushId;
-        this.rest = EncodedMessage.shared(rest);
+        this.rest = rest == null ? null : EncodedMessage.shared(rest);
     }
 
     ServiceName service() {
@@ -54,7 +56,7 @@ final class EncodedServiceInfo implements LargeValue {
 
     /** Whether clients would refuse the list and lose their connection. */
     boolean isTooLong() {
-        return rest.length() > MAX_BYTES;
+        return rest == null;
     }
 
     /**
@@ -65,8 +67,8 @@ final class EncodedServiceInfo implements LargeValue {
     void checkLength() {
         if (isTooLong()) {
             throw RegistryException.exhausted(
-                    "the list of " + service() + " has " + rest.length() + " bytes; Nacos clients accept at most "
-                            + MAX_BYTES + " (select clusters, or shorten the metadata)");
+                    "the list of " + service() + " is too large; Nacos clients accept at most " + MAX_BYTES
+                            + " bytes (select clusters, or shorten the metadata)");
         }
     }
 
@@ -76,7 +78,7 @@ final class EncodedServiceInfo implements LargeValue {
 
     @Override
     public int bytes() {
-        return rest.length();
+        return rest == null ? 0 : rest.length();
     }
 
     /** The list as a push to a subscriber of these clusters. */
@@ -108,6 +110,6 @@ final class EncodedServiceInfo implements LargeValue {
     private EncodedMessage message(String type, String start, String clusters, long timeMs) {
         String first = start + "\"serviceInfo\":{\"clusters\":\"" + NacosJson.escape(clusters) + "\",\"lastRefTime\":"
                 + timeMs + ',';
-        return Payloads.of(type, first.getBytes(StandardCharsets.UTF_8), rest);
+        return Payloads.of(type, first.getBytes(StandardCharsets.UTF_8), Objects.requireNonNull(rest));
     }
 }

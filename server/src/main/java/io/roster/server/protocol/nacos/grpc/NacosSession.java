@@ -254,10 +254,10 @@ final class NacosSession implements OutboundStream {
             // The client would lose its connection, and its own instances with it.
             log.warn(
                     ClientNetwork.logMarker(client.info().address()),
-                    "{} does not get the list of {}: it is too large for Nacos clients ({} bytes)",
+                    "{} does not get the list of {}: it is too large for Nacos clients (over {} bytes)",
                     client,
                     list.service(),
-                    list.bytes());
+                    EncodedServiceInfo.MAX_BYTES);
             pendingAcks.refuse(list);
             return;
         }

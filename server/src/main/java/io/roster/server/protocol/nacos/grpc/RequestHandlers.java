@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Iterables;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.admin.metrics.QueryCounts;
@@ -24,12 +25,12 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.InstanceBody;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
+import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.grpc.EncodedMessage;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -352,7 +353,9 @@ public final class RequestHandlers {
                                 page.add(name);
                             }
                         },
-                        () -> request.response().guard(() -> request.response().ok(page::write)));
+                        () -> request.response()
+                                .guard(() -> request.response()
+                                        .send(page.encode(request.response().type()))));
     }
 
     /** One page of the service names of a group, and the total number of names. */
@@ -375,13 +378,20 @@ public final class RequestHandlers {
             count++;
         }
 
-        void write(JsonGenerator json) throws IOException {
-            json.writeNumberField("count", count);
-            json.writeArrayFieldStart("serviceNames");
-            for (String name : names) {
-                json.writeString(name);
-            }
-            json.writeEndArray();
+        EncodedMessage encode(String type) {
+            String start = "{\"resultCode\":200,\"errorCode\":0,\"count\":" + count + ",\"serviceNames\":[";
+            Iterable<String> rest = Iterables.concat(
+                    Iterables.transform(Iterables.limit(names, 1), ServicePage::quoted),
+                    Iterables.transform(Iterables.skip(names, 1), name -> ',' + quoted(name)),
+                    List.of("],\"success\":true}"));
+            return Payloads.of(
+                    type,
+                    start.getBytes(UTF_8),
+                    EncodedMessage.ofPieces(Iterables.transform(rest, text -> text.getBytes(UTF_8))));
+        }
+
+        private static String quoted(String name) {
+            return '"' + NacosJson.escape(name) + '"';
         }
     }
 }

@@ -11,7 +11,6 @@ import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
-import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +54,11 @@ final class ServiceInfoEncoder implements Encoder {
 
     private EncodedServiceInfo encode(ServiceSnapshot snapshot, View view) {
         ServiceInfo info = ServiceInfo.ofGrpc(snapshot, view, CACHE_MILLIS, limits);
-        byte[] list = NacosJson.object(info::writeWithoutClusters);
-        byte[] rest = Arrays.copyOfRange(list, 1, list.length + 1);
-        rest[rest.length - 1] = '}';
+        byte[] rest = NacosJson.objectUpTo(EncodedServiceInfo.MAX_BYTES, info::writeWithoutClusters);
+        if (rest != null) {
+            // This drops the opening brace and doubles the closing one.
+            System.arraycopy(rest, 1, rest, 0, rest.length - 1);
+        }
         return new EncodedServiceInfo(snapshot, clock, view, pushIds.get(), rest);
     }
 }

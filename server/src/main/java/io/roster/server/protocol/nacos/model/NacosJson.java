@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import io.roster.server.transport.http.BoundedBytes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -73,6 +74,15 @@ public final class NacosJson {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** The same for an object that grows with stored data; null if it exceeds the limit. */
+    public static byte @Nullable [] objectUpTo(int maxBytes, Fields fields) {
+        return BoundedBytes.encode(maxBytes, bytes -> {
+            try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+                fields.serialize(json, null);
+            }
+        });
     }
 
     /** The object or array at which a parser is, as a text. */

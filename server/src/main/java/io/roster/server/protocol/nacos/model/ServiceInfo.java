@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.model;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ListConsumer;
@@ -41,9 +42,8 @@ public record ServiceInfo(
     private static ServiceInfo of(
             String name, ServiceSnapshot snapshot, View view, String clusters, long cacheMillis, Limits limits) {
         SelectedInstances selected = snapshot.select(view, ListConsumer.Dialect.NACOS);
-        List<NacosHost> hosts = selected.instances().stream()
-                .map(instance -> NacosHost.of(snapshot.service(), instance, limits))
-                .toList();
+        List<NacosHost> hosts =
+                Lists.transform(selected.instances(), instance -> NacosHost.of(snapshot.service(), instance, limits));
         return new ServiceInfo(name, snapshot.service().group(), clusters, cacheMillis, hosts, selected.isProtected());
     }
 
@@ -56,6 +56,14 @@ public record ServiceInfo(
                 .put(time)
                 .put(json, at, json.length - at)
                 .array();
+    }
+
+    /** This list with {@code lastRefTime}; see {@link #withTime}. */
+    public NacosJson.Fields at(long lastRefTime) {
+        return json -> {
+            json.writeNumberField("lastRefTime", lastRefTime);
+            write(json);
+        };
     }
 
     /** Writes all fields but the clusters. */

@@ -11,6 +11,7 @@ import io.roster.server.protocol.nacos.model.NacosJson;
 import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.push.Encoder;
 import io.roster.server.push.PushProtocol;
+import io.roster.server.transport.ResponseSize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,9 @@ record UdpEncoder(
 
     /** Longer lists never fit; encoding them would only block the loop. */
     private static final int MAX_HOSTS = 1_000;
+
+    /** A list is copied about four times on its way into a datagram. */
+    private static final int MAX_LIST_BYTES = ResponseSize.SHARED_BYTES / 2;
 
     /** Written out, like {@link #hashCode}: the JVM needs 20 ms for the first use of a generated one. */
     @Override
@@ -70,11 +74,14 @@ record UdpEncoder(
     private byte[] encode(ServiceSnapshot snapshot, View view, long id) {
         View wanted = View.of(view.clusters(), isHealthyOnly);
         ServiceInfo info = ServiceInfo.of(snapshot, wanted, clusters, cacheMs, limits);
-        byte[] list = NacosJson.object(json -> {
+        byte[] list = NacosJson.objectUpTo(MAX_LIST_BYTES, json -> {
             json.writeStringField("clusters", clusters);
             json.writeNumberField("lastRefTime", snapshot.validAtMs(clock.nowMs()));
             info.writeWithoutClusters(json);
         });
+        if (list == null) {
+            return new byte[0];
+        }
         byte[] frame = NacosJson.object(json -> {
             json.writeStringField("type", "dom");
             json.writeStringField("data", new String(list, StandardCharsets.UTF_8));

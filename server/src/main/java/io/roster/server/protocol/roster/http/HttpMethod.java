@@ -4,7 +4,6 @@ package io.roster.server.protocol.roster.http;
 
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.Descriptors;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -53,6 +52,9 @@ final class HttpMethod<Q, R> {
 
     /** Held by the thread that reads a long message. */
     private static final Object LONG_JSON = new Object();
+
+    /** The memory of a message for each byte of its encoding, by estimate. */
+    private static final long HEAP_PER_BYTE = 4;
 
     private static final String JSON = "application/json";
     private static final String PROTO = "application/proto";
@@ -186,29 +188,32 @@ final class HttpMethod<Q, R> {
         Runnable send = () -> exchange.encode(200, isJson ? JSON : PROTO, body -> write(response, isJson, body));
         if (JsonResponses.hasContent(response)) {
             exchange.guard(send);
+        } else if (method.isSafe() && response instanceof Message decoded) {
+            exchange.guard(() -> {
+                exchange.reserveResult(HEAP_PER_BYTE * decoded.getSerializedSize());
+                exchange.continueLater(send);
+            });
         } else {
             exchange.continueLater(send);
         }
     }
 
     private void write(R response, boolean isJson, OutputStream body) throws IOException {
-        if (isJson) {
-            // Lists are encoded already.
-            JsonResponses.write(
-                    response instanceof Message decoded
-                            ? decoded
-                            : DynamicMessage.parseFrom(schema.getOutputType(), encode(response)),
-                    body);
-        } else if (response instanceof Message decoded) {
-            decoded.writeTo(body);
-        } else {
-            body.write(encode(response));
+        if (response instanceof Message decoded) {
+            if (isJson) {
+                JsonResponses.write(decoded, body);
+            } else {
+                decoded.writeTo(body);
+            }
+            return;
         }
-    }
-
-    private byte[] encode(R response) throws IOException {
+        // Lists are encoded already.
         try (InputStream encoded = method.streamResponse(response)) {
-            return encoded.readAllBytes();
+            if (isJson) {
+                JsonResponses.transcode(schema.getOutputType(), encoded, body);
+            } else {
+                encoded.transferTo(body);
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.http.naming;
 
 import static io.roster.server.protocol.nacos.http.call.NacosCalls.object;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ReleasedForm;
@@ -93,13 +94,11 @@ final class CatalogCalls {
             if (!access.maySee(exchange.caller(), namespace)) {
                 continue;
             }
-            found.put(
-                    namespace,
-                    readable(exchange, namespace, null)
-                            .filter(service -> wanted.test(service.name()))
-                            .limit(Page.MAX_SIZE)
-                            .map(GroupedName::of)
-                            .toList());
+            List<ServiceName> names = readable(exchange, namespace, null)
+                    .filter(service -> wanted.test(service.name()))
+                    .limit(Page.MAX_SIZE)
+                    .toList();
+            found.put(namespace, Lists.transform(names, GroupedName::of));
         }
         int count = found.values().stream().mapToInt(List::size).sum();
         exchange.data(new TreeMap<>(Map.of("META-INF/services", found, "count", count)));
@@ -204,7 +203,7 @@ final class CatalogCalls {
     void service(Exchange exchange, ServiceName service) {
         checkExists(service);
         exchange.answerWhen(
-                ServiceDetail.of(registry, service).thenApply(ServiceDetail::forVersion1),
+                ServiceDetail.of(exchange, registry, service).thenApply(ServiceDetail::forVersion1),
                 detail -> exchange.data(new ServiceAndClusters(detail, detail.clusters())));
     }
 
@@ -215,15 +214,16 @@ final class CatalogCalls {
         checkExists(service);
         String cluster = reader.decoder().cluster(exchange.parameters().required("clusterName"));
         Page page = Page.of(exchange.parameters(), 100);
-        exchange.answerWhen(registry.inheritance().claims(service, registry::claims), claims -> {
-            List<NacosHost> hosts = hosts(service, claims).stream()
-                    .filter(host -> host.cluster().equals(cluster))
-                    .toList();
-            if (hosts.isEmpty()) {
-                throw NacosError.notFound("cluster " + cluster + " is not found!");
-            }
-            exchange.data(new Hosts(page.cut(hosts), hosts.size()));
-        });
+        exchange.answerWhen(
+                registry.inheritance().claims(service, registry::claims).thenApply(exchange::reserveList), claims -> {
+                    List<NacosHost> hosts = hosts(service, claims).stream()
+                            .filter(host -> host.cluster().equals(cluster))
+                            .toList();
+                    if (hosts.isEmpty()) {
+                        throw NacosError.notFound("cluster " + cluster + " is not found!");
+                    }
+                    exchange.data(new Hosts(page.cut(hosts), hosts.size()));
+                });
     }
 
     /** The same for version 3, of all clusters unless one is named. */
@@ -232,7 +232,7 @@ final class CatalogCalls {
         String cluster = exchange.parameters().find("clusterName");
         boolean isHealthyOnly = exchange.parameters().flag("healthyOnly", false);
         exchange.answerWhen(
-                registry.inheritance().claims(service, registry::claims),
+                registry.inheritance().claims(service, registry::claims).thenApply(exchange::reserveList),
                 claims -> exchange.data(hosts(service, claims).stream()
                         .filter(host -> cluster == null || host.cluster().equals(cluster))
                         .filter(host -> !isHealthyOnly || host.instance().isHealthy())

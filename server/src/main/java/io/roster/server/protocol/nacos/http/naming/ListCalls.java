@@ -7,6 +7,7 @@ import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.StartupGrace;
+import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -20,11 +21,14 @@ import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
 import io.roster.server.security.AccessControl;
+import io.roster.server.transport.ResponseSize;
+import io.roster.server.transport.http.BoundedBytes;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.Json;
 import io.roster.server.transport.http.Parameters;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Queries of consumers for the list of a service. Equal requests share one encoded list. Thread: any. */
 final class ListCalls {
@@ -62,6 +66,16 @@ final class ListCalls {
 
     /** The key of an encoded answer among the values derived from a snapshot. */
     private record Key(HttpApi api, boolean isBare, String clusters, View view, long cacheMs) {}
+
+    /** A list without its time; null if it is too large to be shared. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Encoded(byte @Nullable [] json) implements LargeValue {
+
+        @Override
+        public int bytes() {
+            return json == null ? 0 : json.length;
+        }
+    }
 
     /**
      * Version 1. A request with {@code udpPort} also subscribes the client to pushes by UDP. Such a client replaces its
@@ -132,17 +146,28 @@ final class ListCalls {
                         () -> ClientHosts.of(
                                 exchange.host(), exchange.parameters().text("clientIP", "")));
         Key key = new Key(exchange.api(), isBare, clusters, view, switches.cacheMs());
-        Supplier<byte[]> encode = () -> encode(snapshot, key);
+        Supplier<Encoded> encode = () -> encode(snapshot, key);
         // Requests for several clusters are rarely equal: their answers are not cached.
         boolean isCommon = clusters.indexOf(',') < 0;
-        byte[] json = isCommon ? snapshot.derived(view).get(key, encode) : encode.get();
-        exchange.encodedJson(200, isBare ? json : ServiceInfo.withTime(json, snapshot.validAtMs(nowMs)));
+        byte[] json = (isCommon ? snapshot.derived(view).get(key, encode) : encode.get()).json();
+        long timeMs = snapshot.validAtMs(nowMs);
+        if (json == null) {
+            ServiceInfo info = info(snapshot, key);
+            exchange.data(isBare ? info.hosts() : info.at(timeMs));
+        } else {
+            exchange.encodedJson(200, isBare ? json : ServiceInfo.withTime(json, timeMs));
+        }
         return snapshot;
     }
 
-    private byte[] encode(ServiceSnapshot snapshot, Key key) {
-        ServiceInfo info = ServiceInfo.of(snapshot, key.view(), key.clusters(), key.cacheMs(), reader.limits());
+    private Encoded encode(ServiceSnapshot snapshot, Key key) {
+        ServiceInfo info = info(snapshot, key);
         Object list = key.isBare() ? info.hosts() : info;
-        return Json.bytes(key.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(list) : list);
+        Object body = key.api() == NacosApi.WRAPPED ? ErrorCode.Reply.success(list) : list;
+        return new Encoded(BoundedBytes.encode(ResponseSize.SHARED_BYTES, json -> Json.write(body, json)));
+    }
+
+    private ServiceInfo info(ServiceSnapshot snapshot, Key key) {
+        return ServiceInfo.of(snapshot, key.view(), key.clusters(), key.cacheMs(), reader.limits());
     }
 }

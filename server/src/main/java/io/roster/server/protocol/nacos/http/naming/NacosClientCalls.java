@@ -82,7 +82,7 @@ final class NacosClientCalls {
     void publishers(Exchange exchange, ServiceName service) {
         AddressFilter filter = AddressFilter.of(exchange.parameters());
         exchange.answerWhen(
-                serviceOperations.claims(exchange.caller(), service),
+                serviceOperations.claims(exchange.caller(), service).thenApply(exchange::reserveList),
                 claims -> exchange.data(claims.stream()
                         .map(ClaimView::registration)
                         .filter(claim -> filter.accepts(claim.instance().key()))

@@ -113,7 +113,7 @@ final class NacosServiceCalls {
                             + GroupedName.of(service));
         }
         exchange.answerWhen(
-                ServiceDetail.of(registry, service),
+                ServiceDetail.of(exchange, registry, service),
                 detail -> exchange.data(exchange.api() == NacosApi.VERSION_1 ? detail.forVersion1() : detail));
     }
 }

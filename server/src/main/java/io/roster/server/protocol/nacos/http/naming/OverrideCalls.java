@@ -5,6 +5,7 @@ package io.roster.server.protocol.nacos.http.naming;
 import static io.roster.server.protocol.nacos.http.call.NacosCalls.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.roster.server.admin.services.ServiceOperations;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.model.InstanceKey;
@@ -54,9 +55,8 @@ final class OverrideCalls {
 
     void list(Exchange exchange, ServiceName service) {
         exchange.answerWhen(
-                serviceOperations.overrides(exchange.caller(), service),
-                overrides -> exchange.data(
-                        overrides.stream().map(OverrideCalls::detail).toList()));
+                serviceOperations.overrides(exchange.caller(), service).thenApply(exchange::reserveList),
+                overrides -> exchange.data(Lists.transform(overrides, OverrideCalls::detail)));
     }
 
     /** Removes the override of an instance, registered or not. Without a cluster, it finds the instance's own. */

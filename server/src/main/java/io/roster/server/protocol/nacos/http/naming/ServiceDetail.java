@@ -8,6 +8,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
+import io.roster.server.transport.http.Exchange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,9 +65,10 @@ record ServiceDetail(
     private static final Map<String, String> NO_SELECTOR = Map.of("type", "none", "contextType", "NONE");
 
     /** As in Nacos, it also has the clusters whose instances are all disabled. */
-    static CompletableFuture<ServiceDetail> of(Registry registry, ServiceName service) {
+    static CompletableFuture<ServiceDetail> of(Exchange exchange, Registry registry, ServiceName service) {
         return registry.inheritance()
                 .claims(service, registry::claims)
+                .thenApply(exchange::reserveList)
                 .thenApply(claims -> of(registry, service, claims));
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import com.google.common.collect.Lists;
 import io.roster.server.admin.diagnosis.HealthOperations;
 import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.model.Instance;
@@ -59,9 +60,7 @@ final class StatusCalls {
         access.authorizeAny(exchange.caller(), Role.READ, exchange.action());
         ServiceName service = service(exchange.parameters());
         access.authorize(exchange.caller(), Role.READ, service, exchange.action());
-        List<String> ips = registry.snapshot(service).all().instances().stream()
-                .map(StatusCalls::status)
-                .toList();
+        List<String> ips = Lists.transform(registry.snapshot(service).all().instances(), StatusCalls::status);
         exchange.json(200, new Statuses(ips));
     }
 
