@@ -16,11 +16,11 @@ final class AtOnce {
     private AtOnce() {}
 
     /** Waits for all responses. */
-    static List<Response> send(List<Callable<Response>> requests) throws InterruptedException, ExecutionException {
+    static <T> List<T> send(List<Callable<T>> requests) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(requests.size());
         try {
-            List<Response> responses = new ArrayList<>();
-            for (Future<Response> response : threads.invokeAll(requests)) {
+            List<T> responses = new ArrayList<>();
+            for (Future<T> response : threads.invokeAll(requests)) {
                 responses.add(response.get());
             }
             return responses;

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors;
 import io.grpc.Server;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.roster.server.RosterServer;
+import io.roster.server.protocol.nacos.NacosProtocol;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.settings.Setting;
 import io.roster.server.transport.http.HttpApi;
@@ -36,7 +37,11 @@ import org.jspecify.annotations.Nullable;
  * @param routes the parameters by method and path. If several routes read one with the same code, as the versions of an API do,
  *     only the first route has it.
  */
-record ServedApis(List<Descriptors.MethodDescriptor> methods, Map<String, Set<String>> routes) {
+record ServedApis(
+        List<Descriptors.MethodDescriptor> methods,
+        Map<String, Set<String>> routes,
+        Map<String, Permission> permissions,
+        Set<String> nacosTypes) {
 
     static ServedApis find(Path users, Path data) throws IOException {
         try (RosterServer server = RosterServer.builder()
@@ -56,15 +61,27 @@ record ServedApis(List<Descriptors.MethodDescriptor> methods, Map<String, Set<St
                             .map(schema -> ((ProtoMethodDescriptorSupplier) schema).getMethodDescriptor())
                             .sorted(Comparator.comparing(GrpcPort::name))
                             .toList();
-            return new ServedApis(methods, routes(server));
+            Map<String, Set<String>> routes = routes(server);
+            return new ServedApis(methods, routes, router(server).permissions(), nacosTypes(server));
         }
+    }
+
+    private static Set<String> nacosTypes(RosterServer server) {
+        Object nacos = ((List<?>) read(server, "features", "all"))
+                .stream().filter(NacosProtocol.class::isInstance).findAny().orElseThrow();
+        Map<?, ?> handlers = (Map<?, ?>) read(nacos, "grpc", "dispatcher", "handlers", "handlers");
+        return new TreeSet<>(handlers.keySet().stream().map(String::valueOf).toList());
+    }
+
+    private static Router router(RosterServer server) {
+        return (Router) read(server, "ports", "http", "handler", "router");
     }
 
     private static Map<String, Set<String>> routes(RosterServer server) throws IOException {
         HttpPort http = new HttpPort(server.port());
         // The first request creates the router.
         http.createData();
-        Router router = (Router) read(server, "ports", "http", "handler", "router");
+        Router router = router(server);
         Set<String> places = ConcurrentHashMap.newKeySet();
         Map<String, Set<String>> routes = new TreeMap<>();
         for (String route : router.permissions().keySet()) {

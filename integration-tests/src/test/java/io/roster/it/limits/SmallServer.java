@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.management.JMException;
@@ -22,6 +23,7 @@ import javax.management.remote.JMXServiceURL;
 final class SmallServer implements AutoCloseable {
 
     static final ApiToken READER = ApiToken.random();
+    static final ApiToken WRITER = ApiToken.random();
     static final ApiToken OPERATOR = ApiToken.random();
 
     private final int port = RosterProcess.freePorts();
@@ -38,18 +40,21 @@ final class SmallServer implements AutoCloseable {
     }
 
     @SuppressWarnings("BanJNDI") // Connects only to the process that it has started.
-    SmallServer(Path users, String jvmOptions) throws Exception {
-        // This variable overrides the command line.
-        process = RosterProcess.startOn(
-                port,
-                Map.of("_JAVA_OPTIONS", jvmOptions + " -Djava.rmi.server.hostname=127.0.0.1"),
+    SmallServer(Path users, String jvmOptions, String... settings) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(
                 "--users",
                 users.toString(),
                 "--eureka-namespace=public",
                 "--startup-grace",
                 "0",
                 "--checked-networks",
-                "127.0.0.0/8");
+                "127.0.0.0/8"));
+        arguments.addAll(List.of(settings));
+        // This variable overrides the command line.
+        process = RosterProcess.startOn(
+                port,
+                Map.of("_JAVA_OPTIONS", jvmOptions + " -Djava.rmi.server.hostname=127.0.0.1"),
+                arguments.toArray(String[]::new));
         try {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(process.pid()));
             management = JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()));
@@ -60,14 +65,16 @@ final class SmallServer implements AutoCloseable {
         }
     }
 
-    /** Writes a users file with both tokens. */
+    /** Writes a users file with all tokens. */
     static Path users(Path folder) throws IOException {
-        return Files.writeString(folder.resolve("users.json"), """
+        return Files.writeString(
+                folder.resolve("users.json"), """
                 {"tokens": [
                   {"name": "reader", "sha256": "%s", "grants": [{"role": "read", "namespace": "*"}]},
+                  {"name": "writer", "sha256": "%s", "grants": [{"role": "write", "namespace": "*"}]},
                   {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}
                 ]}
-                """.formatted(READER.sha256(), OPERATOR.sha256()));
+                """.formatted(READER.sha256(), WRITER.sha256(), OPERATOR.sha256()));
     }
 
     HttpPort http() {
