@@ -27,16 +27,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Scanner;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -137,6 +141,26 @@ class FullQuotaIT {
             assertThat(AtOnce.send(Collections.nCopies(200, error))).allMatch(BUSY.or(String::isEmpty));
             assertThat(server.errors()).isEmpty();
             assertThat(whenNotBusy(() -> send(server, name, read)).measured()).isGreaterThan(LARGE_BYTES);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EUREKA", "MANY_INSTANCES"})
+    void oneServiceLeavesEurekasWholeListAvailableWith128Megabytes(QuotaFill fill) throws Exception {
+        try (SmallServer server = new SmallServer(users, "-Xms128m -Xmx128m -XX:TieredStopAtLevel=1");
+                GrpcPort grpc = server.connect()) {
+            post(server.http(), "/eureka/apps/small", QuotaFill.eurekaInstance("small", "127.0.0.1", "small"));
+            int count = 1 + fill.fill(server.http(), grpc);
+            Reads reads = new Reads(server.http(), grpc, fill.service());
+            Reads.Read xml = reads.http("GET /eureka/apps", Map.of());
+            Reads.Read json =
+                    reads.http("GET /eureka/apps", Map.of("Accept", HttpPort.JSON, "Accept-Encoding", "gzip"));
+
+            List<Callable<Reads.Result>> both = List.of(
+                    () -> xml.send(FullQuotaIT::countInXml),
+                    () -> json.send(body -> countInJson(new GZIPInputStream(body))));
+            assertThat(AtOnce.send(both)).containsOnly(new Reads.Result("", count));
+            assertThat(server.errors()).isEmpty();
         }
     }
 
@@ -246,11 +270,20 @@ class FullQuotaIT {
         long instances = 0;
         try (JsonParser json = JSON.createParser(body)) {
             while (json.nextToken() != null) {
-                if (json.hasToken(JsonToken.FIELD_NAME) && json.currentName().equals("ip")) {
+                if (json.hasToken(JsonToken.FIELD_NAME)
+                        && Set.of("ip", "ipAddr").contains(json.currentName())) {
                     instances++;
                 }
             }
         }
         return instances;
+    }
+
+    private static long countInXml(InputStream body) {
+        return new Scanner(body, UTF_8)
+                .useDelimiter("<")
+                .tokens()
+                .filter("/instance>"::equals)
+                .count();
     }
 }

@@ -37,7 +37,7 @@ enum QuotaFill {
     MANY_SERVICES,
     /** Configurations and versions with the longest attributes. */
     CONFIGURATIONS,
-    /** Instances whose host names are repeated in four URLs, and expand in XML. One application has 4,000. */
+    /** Instances of one application with the longest fields, which expand in XML. */
     EUREKA;
 
     /** Three bytes in UTF-8, and six in the JSON of the native protocol. */
@@ -74,19 +74,17 @@ enum QuotaFill {
                 String text = "a" + "%01".repeat(32_766) + "a";
                 yield post(
                         http,
-                        i -> "/nacos/v1/cs/configs",
+                        "/nacos/v1/cs/configs",
                         HttpPort.FORM,
                         i -> "group=DEFAULT_GROUP&dataId=orders" + (i < 50 ? "" : i) + "&content=" + i + "&schema="
                                 + text + "&encryptedDataKey=" + text);
             }
-            case EUREKA -> {
-                IntFunction<String> app = i -> i < 4_000 ? service() : "app" + i / 100;
-                yield post(
+            case EUREKA ->
+                post(
                         http,
-                        i -> "/eureka/apps/" + app.apply(i),
+                        "/eureka/apps/orders",
                         HttpPort.JSON,
-                        i -> eurekaInstance(app.apply(i), address(i), "&".repeat(700)));
-            }
+                        i -> eurekaInstance(service(), address(i), "&".repeat(3_900)));
         };
     }
 
@@ -108,11 +106,9 @@ enum QuotaFill {
         return "127." + (1 + (number >> 16)) + '.' + (number >> 8 & 255) + '.' + (number & 255);
     }
 
-    private static int post(HttpPort http, IntFunction<String> path, String type, IntFunction<String> body)
-            throws IOException {
+    private static int post(HttpPort http, String path, String type, IntFunction<String> body) throws IOException {
         for (int count = 0; ; count++) {
-            Response response =
-                    http.send(SmallServer.WRITER, "POST " + path.apply(count), type, copyFromUtf8(body.apply(count)));
+            Response response = http.send(SmallServer.WRITER, "POST " + path, type, copyFromUtf8(body.apply(count)));
             if (response.kind() != Response.Kind.ACCEPTED) {
                 assertThat(response.text()).contains("of writer");
                 return count;

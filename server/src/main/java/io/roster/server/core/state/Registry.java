@@ -11,6 +11,7 @@ import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
@@ -31,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -338,9 +340,22 @@ public final class Registry {
      * (RESOURCE_EXHAUSTED) if the loop of the service is overloaded.
      */
     public CompletableFuture<List<ClaimView>> claimsAt(ServiceName service, String ip, int port) {
+        return read(service, state -> ClaimViews.at(state, ip, port, nowMs()));
+    }
+
+    /** The newest registrations that have a key as any of their names. Its cost does not grow with the service. */
+    public CompletableFuture<List<Registration>> named(ServiceName service, InstanceKey key) {
+        return read(
+                service,
+                state -> state == null
+                        ? List.of()
+                        : state.named(key).filter(state::isNewest).distinct().toList());
+    }
+
+    private <T> CompletableFuture<T> read(ServiceName service, Function<@Nullable ServiceState, T> reader) {
         RegistryShard shard = shardOf(service);
-        CompletableFuture<List<ClaimView>> found = new CompletableFuture<>();
-        if (!shard.loop().offer(() -> found.complete(ClaimViews.at(shard.find(service), ip, port, nowMs())))) {
+        CompletableFuture<T> found = new CompletableFuture<>();
+        if (!shard.loop().offer(() -> found.complete(reader.apply(shard.find(service))))) {
             found.completeExceptionally(overloaded());
         }
         return found;

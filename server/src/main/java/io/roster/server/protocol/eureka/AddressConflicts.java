@@ -9,7 +9,6 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
@@ -80,9 +79,8 @@ record AddressConflicts(Registry registry, EurekaRegistrations registrations) {
 
     /** The other Eureka instances that have registered an address, or are listed there. */
     private CompletableFuture<List<Registration>> othersAt(ServiceName service, InstanceKey key, EurekaFields fields) {
-        return registry.claimsAt(service, key.ip(), key.port())
+        return registry.named(service, key)
                 .thenApply(claims -> claims.stream()
-                        .map(ClaimView::registration)
                         .filter(each -> isOtherInstance(each, fields))
                         .toList());
     }
