@@ -41,10 +41,30 @@ class EurekaUpgradeIT {
             servers.client(1).require("DELETE /eureka/apps/BILL/new/status?value=UP");
             awaitList(servers.client(0), "/vips/bill", "new UP host-3", "stable UP host-1");
 
+            returnsToItsDrainAfterRegisteringWithTheOldMember(servers.client(0), servers.client(1));
+
             servers.upgrade(1);
             awaitList(servers.client(1), "/apps", "canary OUT_OF_SERVICE host-2", "new UP host-3", "stable UP host-1");
             awaitList(servers.client(1), "/vips/bill", "new UP host-3", "stable UP host-1");
         }
+    }
+
+    private static void returnsToItsDrainAfterRegisteringWithTheOldMember(TextClient upgraded, TextClient old)
+            throws Exception {
+        String first = registration("first", "bill", 4);
+        upgraded.require(first);
+        upgraded.require(registration("twin", "bill", 4).replace("host-4", "twin"));
+        String drain = """
+        roster.v1.Operator/Drain {"service":{"name":"bill"},"instance":{"ip":"host-4","port":4}}""";
+        await().atMost(Timeouts.PROCESS).until(() -> upgraded.call(drain).isSuccess());
+
+        old.require(first);
+        await().atMost(Timeouts.EVENT)
+                .until(() -> !upgraded.call(HEARTBEAT.formatted("first")).isSuccess());
+        upgraded.require(first);
+        awaitList(upgraded, "/instances/first", "first OUT_OF_SERVICE host-4");
+        upgraded.require("DELETE /eureka/apps/BILL/first");
+        upgraded.require("DELETE /eureka/apps/BILL/twin");
     }
 
     private static String registration(String id, String vip, int port) {

@@ -32,6 +32,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
+import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -381,7 +382,8 @@ public final class DrainCalls {
     /** The names under which a single instance is drained. It need not be registered any more. */
     private Map<ServiceName, Set<InstanceKey>> drainedOne(Selection selection) {
         ServiceName service = Objects.requireNonNull(selection.service());
-        List<InstanceFacts> named = selection.in(registry.facts(service).join());
+        ServiceFacts facts = registry.facts(service).join();
+        List<InstanceFacts> named = selection.in(facts);
         Set<InstanceKey> keys = new HashSet<>(Set.of(Objects.requireNonNull(selection.key())));
         if (isOneAddress(named)) {
             named.forEach(each -> {
@@ -393,6 +395,13 @@ public final class DrainCalls {
         keys.removeIf(key -> !selection.isAmong(drains.entry(service, key).drains()));
         if (keys.isEmpty()) {
             throw RegistryException.notFound("there is no active drain of the " + selection + hint(named));
+        }
+        for (InstanceKey key : keys) {
+            if (!named.containsAll(facts.named(key))) {
+                throw RegistryException.precondition(
+                        "the " + selection + " is drained through the address " + Text.address(key.ip(), key.port())
+                                + ", which other instances have too; drain those that must stay out, then undrain that address");
+            }
         }
         return Map.of(service, keys);
     }

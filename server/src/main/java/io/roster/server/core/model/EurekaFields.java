@@ -74,6 +74,15 @@ public record EurekaFields(
         return services.names().isEmpty();
     }
 
+    public boolean isSameInstance(EurekaFields other) {
+        return id.equals(other.id) && (isPartial() || other.isPartial() || app.equals(other.app));
+    }
+
+    /** The port that consumers call. */
+    public int mainPort() {
+        return (securePort.isEnabled() ? securePort : port).number();
+    }
+
     public EurekaFields with(EurekaState next) {
         return new EurekaFields(
                 app, id, hostName, port, securePort, lease, dataCenter, strings, addedKeys, services, next);

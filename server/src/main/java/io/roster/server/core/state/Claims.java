@@ -230,6 +230,7 @@ final class Claims {
      */
     void replace(@Nullable Registration former, Registration claim, long bytes) {
         eurekaIds.add(claim);
+        EurekaIds.warnIfDisplaced(former, claim);
         if (former != null) {
             claim.succeed(former);
             remove(former);
@@ -241,6 +242,7 @@ final class Claims {
         Registration older = claim.older;
         if (older != null) {
             older.onNewer(claim);
+            EurekaIds.warnIfDisplaced(older, claim);
             if (older.isHeld()) {
                 // Another client serves the address now: the registration that was held back is no longer needed.
                 removeLost(older, RemovalReason.REPLACED);

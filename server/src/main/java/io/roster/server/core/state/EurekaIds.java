@@ -4,21 +4,27 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.text.Text;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the registrations of Eureka's clients on all members by application and ID, which is all that their requests name.
  * The loops of the shards write; any thread may read.
  */
 public final class EurekaIds {
+
+    private static final Logger log = LoggerFactory.getLogger(EurekaIds.class);
 
     private final Map<Id, List<Registration>> claims = new ConcurrentHashMap<>();
 
@@ -72,6 +78,23 @@ public final class EurekaIds {
             } else {
                 remove(claim);
             }
+        }
+    }
+
+    /** Only the member that has the earlier registration warns. */
+    static void warnIfDisplaced(@Nullable Registration earlier, Registration later) {
+        if (earlier == null || idOf(earlier) == null || !earlier.isOwn()) {
+            return;
+        }
+        EurekaFields displaced = Objects.requireNonNull(earlier.instance().eureka());
+        EurekaFields next = later.instance().eureka();
+        if (next == null || !next.isSameInstance(displaced)) {
+            log.warn(
+                    "Eureka instance {} of {} is replaced by {}, which has the same address {}; if both are running, give each its own",
+                    Text.shown(displaced.id()),
+                    earlier.service(),
+                    next == null ? "an instance of another protocol" : Text.shown(next.id()),
+                    later.instance().key());
         }
     }
 

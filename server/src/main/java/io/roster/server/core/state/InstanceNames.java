@@ -20,7 +20,6 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.SlowStart;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,7 +104,9 @@ public final class InstanceNames {
         }
         String host = Text.host(from);
         return aliases.at(listed).stream()
-                .filter(claim -> claim.isLeased() && claim.instance().key().ip().equals(listed.ip()))
+                .filter(claim -> claim.isLeased()
+                        && claim.instance().key().ip().equals(listed.ip())
+                        && claim.instance().key().port() == listed.port())
                 .map(Registration::client)
                 .max(Comparator.comparing(client -> Aliases.isNamedAfter(client, host)
                         || client.info().host().equals(host)))
@@ -257,7 +258,8 @@ public final class InstanceNames {
 
     private static @Nullable Registration only(InstanceKey named, List<Registration> claims) {
         List<String> ips = claims.stream()
-                .map(claim -> Host.canonical(claim.instance().key().ip()))
+                .map(claim -> claim.instance().key().canonical())
+                .map(key -> key.port() == named.port() ? key.ip() : Text.address(key.ip(), key.port()))
                 .distinct()
                 .sorted()
                 .limit(MAX_NAMED)

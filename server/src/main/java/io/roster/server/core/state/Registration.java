@@ -13,6 +13,7 @@ import io.roster.server.core.command.ClientAction;
 import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.Health;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
@@ -105,7 +106,7 @@ public final class Registration extends ClientRegistration implements ClientActi
         this.limits = limits;
         this.clientApp = client.info().app();
         InstanceKey sent = sent().key();
-        this.otherKeys = sent.equals(instance.key()) ? List.of() : List.of(sent);
+        this.otherKeys = withSharedPort(sent.equals(instance.key()) ? List.of() : List.of(sent));
     }
 
     /** The estimated memory that it uses; always the same. */
@@ -156,7 +157,7 @@ public final class Registration extends ClientRegistration implements ClientActi
         return new TrafficRecord(
                 inTrafficSinceMs,
                 otherKeys.stream()
-                        .filter(key -> !key.equals(sent))
+                        .filter(key -> !key.equals(sent) && key.port() == sent.port())
                         .map(InstanceKey::ip)
                         .toList());
     }
@@ -166,10 +167,25 @@ public final class Registration extends ClientRegistration implements ClientActi
         InstanceKey key = instance.key();
         inTrafficSinceMs = given.inTrafficSinceMs();
         isSinceGiven = true;
-        otherKeys = Stream.concat(Stream.of(sent().key().ip()), given.formerIps().stream())
+        otherKeys = withSharedPort(Stream.concat(Stream.of(sent().key().ip()), given.formerIps().stream())
                 .distinct()
                 .filter(ip -> !ip.equals(key.ip()))
                 .map(ip -> new InstanceKey(ip, key.port(), key.cluster()))
+                .toList());
+    }
+
+    /** A Eureka instance that is listed at its plain port keeps its secure port as a name. */
+    private List<InstanceKey> withSharedPort(List<InstanceKey> others) {
+        EurekaFields fields = instance.eureka();
+        InstanceKey own = instance.key();
+        if (fields == null || fields.mainPort() == own.port()) {
+            return others;
+        }
+        return Stream.concat(
+                        others.stream(),
+                        Stream.concat(Stream.of(own), others.stream())
+                                .map(key -> new InstanceKey(key.ip(), fields.mainPort(), key.cluster())))
+                .distinct()
                 .toList();
     }
 
@@ -185,7 +201,7 @@ public final class Registration extends ClientRegistration implements ClientActi
         if (!isSinceGiven) {
             inTrafficSinceMs = earlier.inTrafficSinceMs;
             if (!earlier.otherKeys.isEmpty() && earlier.sent().key().equals(sent().key())) {
-                otherKeys = earlier.otherKeys;
+                otherKeys = withSharedPort(earlier.otherKeys);
             }
         }
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.eureka;
 
+import com.google.common.collect.Comparators;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.Instance;
@@ -15,11 +16,12 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Chooses the address of a Eureka instance in a service. That is its IP address and port, unless another process has the
@@ -28,61 +30,64 @@ import org.slf4j.LoggerFactory;
  */
 record AddressConflicts(Registry registry, EurekaRegistrations registrations) {
 
-    private static final Logger log = LoggerFactory.getLogger(AddressConflicts.class);
+    private static final Set<Host> PLACEHOLDERS =
+            Stream.of("127.0.0.1", "::1", "0.0.0.0", "localhost").map(Host::of).collect(Collectors.toUnmodifiableSet());
+
+    /** The keys that an instance can have, from the least to the most distinct. It keeps the earlier ones as names. */
+    private enum Form {
+        IP_ADDRESS,
+        HOST_NAME,
+        HOST_NAME_AND_PLAIN_PORT
+    }
 
     /** Registers an instance in one service, and returns its key there. */
     CompletableFuture<InstanceKey> store(
             Exchange exchange, ServiceName service, Instance sent, EurekaFields fields, List<Registration> former) {
         Instance usual = registry.instanceNames().listed(service, sent, exchange.from());
-        return choosePort(service, usual, fields, former)
-                .thenCompose(atPort -> othersAt(service, atPort.key(), fields).thenCompose(others -> {
-                    List<Registration> otherHosts = isOwnAddress(exchange, atPort.key())
-                            ? List.of()
-                            : others.stream()
-                                    .filter(each -> !isOnHost(each, fields))
-                                    .toList();
-                    Instance byHost = byHostName(atPort, fields);
-                    Instance listed =
-                            !otherHosts.isEmpty() || isKnownAt(service, byHost.key(), former) ? byHost : atPort;
-                    others.stream()
-                            .filter(each -> each.instance().key().equals(listed.key()) && !otherHosts.contains(each))
-                            .forEach(each -> warn(each, fields));
-                    return Futures.all(otherHosts.stream()
-                                    .map(each -> moveToHostName(exchange, each, listed, fields))
-                                    .toList())
-                            .thenCompose(moved -> registrations.store(exchange, service, listed, fields));
-                }));
+        return registry.named(service, usual.key()).thenCompose(claims -> {
+            Form form =
+                    Comparators.max(formByItself(exchange, usual, fields), knownForm(service, usual, fields, former));
+            List<CompletableFuture<List<Registration>>> moves = new ArrayList<>();
+            for (Registration other : claims) {
+                Form needed =
+                        isOtherInstance(other, fields) ? formBeside(exchange, usual, fields, other) : Form.IP_ADDRESS;
+                form = Comparators.max(form, needed);
+                moves.add(move(exchange, other, needed));
+            }
+            Instance listed = in(form, usual);
+            return Futures.all(moves).thenCompose(moved -> registrations.store(exchange, service, listed, fields));
+        });
     }
 
-    /** An instance with both ports is listed at the secure one, unless another process on its host has that. */
-    private CompletableFuture<Instance> choosePort(
-            ServiceName service, Instance usual, EurekaFields fields, List<Registration> former) {
-        int port = fields.port().number();
-        if (!fields.port().isEnabled() || port == usual.key().port()) {
-            return CompletableFuture.completedFuture(usual);
+    /** Whether a server of version 4 has registered an instance at another key than that of its drain or override. */
+    boolean isMisplaced(Registration claim) {
+        EurekaFields fields = EurekaRegistrations.fields(claim);
+        return fields.isPartial() && knownForm(claim.service(), claim.instance(), fields, List.of()) != Form.IP_ADDRESS;
+    }
+
+    /** An instance on another machine cannot be reached at a loopback address. */
+    private static Form formByItself(Exchange exchange, Instance usual, EurekaFields fields) {
+        return isPlaceholder(usual.key().ip()) && !isPlaceholder(exchange.host()) && !isPlaceholder(fields.hostName())
+                ? Form.HOST_NAME
+                : Form.IP_ADDRESS;
+    }
+
+    /** An instance returns to the key that it has, or that has its drain or override, also if the conflict is over. */
+    private Form knownForm(ServiceName service, Instance usual, EurekaFields fields, List<Registration> former) {
+        for (Form form : List.of(Form.HOST_NAME_AND_PLAIN_PORT, Form.HOST_NAME)) {
+            InstanceKey key = in(form, usual).key();
+            boolean hasIt = former.stream()
+                    .anyMatch(each -> each.instance().key().equals(key)
+                            && EurekaRegistrations.fields(each).securePort().equals(fields.securePort()));
+            if (!key.equals(usual.key())
+                    && (hasIt
+                            || !registry.instanceNames()
+                                    .controlled(service, key)
+                                    .isEmpty())) {
+                return form;
+            }
         }
-        Instance plain = usual.like(
-                new InstanceKey(usual.key().ip(), port, usual.key().cluster()),
-                usual.weight(),
-                usual.isEnabled(),
-                usual.isHealthy());
-        List<Registration> alsoSecure = former.stream()
-                .filter(each -> EurekaRegistrations.fields(each).securePort().equals(fields.securePort()))
-                .toList();
-        boolean isKnown = isKnownAt(service, plain.key(), alsoSecure)
-                || isKnownAt(service, byHostName(plain, fields).key(), alsoSecure);
-        Predicate<Registration> sharesPort = other -> isOnHost(other, fields)
-                && EurekaRegistrations.fields(other).port().number() != port;
-        return othersAt(service, usual.key(), fields)
-                .thenApply(others -> isKnown || others.stream().anyMatch(sharesPort) ? plain : usual);
-    }
-
-    /** The other Eureka instances that have registered an address, or are listed there. */
-    private CompletableFuture<List<Registration>> othersAt(ServiceName service, InstanceKey key, EurekaFields fields) {
-        return registry.named(service, key)
-                .thenApply(claims -> claims.stream()
-                        .filter(each -> isOtherInstance(each, fields))
-                        .toList());
+        return Form.IP_ADDRESS;
     }
 
     private static boolean isOtherInstance(Registration claim, EurekaFields fields) {
@@ -90,58 +95,63 @@ record AddressConflicts(Registry registry, EurekaRegistrations registrations) {
         return other != null
                 && claim.isLeased()
                 && !MigrationMarks.isCopy(claim.instance())
-                && !(other.id().equals(fields.id())
-                        && (other.isPartial() || other.app().equals(fields.app())));
+                && !fields.isSameInstance(other);
     }
 
-    /** If the request comes from that address, any other host name there is that of a former container. */
-    private static boolean isOwnAddress(Exchange exchange, InstanceKey key) {
-        return Host.same(exchange.host(), key.ip()) && !Host.same(key.ip(), "127.0.0.1") && !Host.same(key.ip(), "::1");
+    /** If the request comes from the address itself, another host name there is that of a former container. */
+    private static Form formBeside(Exchange exchange, Instance usual, EurekaFields fields, Registration claim) {
+        EurekaFields other = EurekaRegistrations.fields(claim);
+        if (Host.same(fields.hostName(), other.hostName())) {
+            return fields.port().number() == other.port().number() ? formOf(claim) : Form.HOST_NAME_AND_PLAIN_PORT;
+        }
+        return Host.same(exchange.host(), usual.key().ip()) && !isPlaceholder(exchange.host())
+                ? Form.IP_ADDRESS
+                : Form.HOST_NAME;
     }
 
-    private static boolean isOnHost(Registration other, EurekaFields fields) {
-        return Host.same(EurekaRegistrations.fields(other).hostName(), fields.hostName());
+    /** The successor of a process takes its key, and so replaces it. */
+    private static Form formOf(Registration claim) {
+        if (EurekaRegistrations.fields(claim).mainPort()
+                != claim.instance().key().port()) {
+            return Form.HOST_NAME_AND_PLAIN_PORT;
+        }
+        return AddressRules.isListedByHostName(claim.instance()) ? Form.HOST_NAME : Form.IP_ADDRESS;
     }
 
-    /** An instance returns to the key that it has, or that has its drain or override, also if the conflict is over. */
-    private boolean isKnownAt(ServiceName service, InstanceKey key, List<Registration> former) {
-        return former.stream().anyMatch(each -> each.instance().key().equals(key))
-                || !registry.instanceNames().controlled(service, key).isEmpty();
+    private static boolean isPlaceholder(String host) {
+        return PLACEHOLDERS.contains(Host.of(host));
     }
 
-    private static Instance byHostName(Instance usual, EurekaFields fields) {
-        Instance sent = AddressRules.registered(usual);
+    /** No instance keeps a shared address, because its drain would apply to all that have registered it. */
+    private CompletableFuture<List<Registration>> move(Exchange exchange, Registration other, Form form) {
+        Instance moved = in(form, other.instance());
+        return moved.key().equals(other.instance().key())
+                ? CompletableFuture.completedFuture(List.of())
+                : registrations
+                        .store(exchange, other.service(), moved, EurekaRegistrations.fields(other))
+                        .thenCompose(stored -> registrations.remove(exchange, List.of(other)));
+    }
+
+    /** An instance in a form, as far as it has a usable host name and a plain port. */
+    private static Instance in(Form form, Instance present) {
+        EurekaFields fields = present.eureka();
+        if (fields == null || form == Form.IP_ADDRESS) {
+            return present;
+        }
+        InstanceKey key = present.key();
+        int port = form == Form.HOST_NAME_AND_PLAIN_PORT && fields.port().isEnabled()
+                ? fields.port().number()
+                : key.port();
+        Instance atPort = present.like(
+                new InstanceKey(key.ip(), port, key.cluster()),
+                present.weight(),
+                present.isEnabled(),
+                present.isHealthy());
+        Instance sent = AddressRules.registered(atPort);
         String host = fields.hostName();
         boolean isUsable = Text.isName(host)
                 && host.length() <= Limits.IP_LENGTH
                 && !Host.same(host, sent.key().ip());
-        return isUsable
-                ? AddressRules.listedAt(
-                        new InstanceKey(host, sent.key().port(), sent.key().cluster()), sent)
-                : usual;
-    }
-
-    /** No instance keeps a shared address, because its drain would apply to all that have registered it. */
-    private CompletableFuture<List<Registration>> moveToHostName(
-            Exchange exchange, Registration other, Instance next, EurekaFields ofNext) {
-        EurekaFields fields = EurekaRegistrations.fields(other);
-        Instance moved = byHostName(other.instance(), fields);
-        if (moved.key().equals(next.key())) {
-            warn(other, ofNext);
-        }
-        return moved.key().equals(other.instance().key())
-                ? CompletableFuture.completedFuture(List.of())
-                : registrations
-                        .store(exchange, other.service(), moved, fields)
-                        .thenCompose(stored -> registrations.remove(exchange, List.of(other)));
-    }
-
-    private static void warn(Registration replaced, EurekaFields next) {
-        log.warn(
-                "Eureka instance {} replaces {} in {}, because both have the address {}. If both are running, give each its own port",
-                Text.shown(next.id()),
-                Text.shown(EurekaRegistrations.fields(replaced).id()),
-                replaced.service(),
-                replaced.instance().key());
+        return isUsable ? AddressRules.listedAt(new InstanceKey(host, port, key.cluster()), sent) : atPort;
     }
 }

@@ -180,10 +180,7 @@ record EurekaDocuments(EurekaFormat format, Limits limits) {
         }
         boolean isSecure = fields.securePort().isEnabled();
         strings.computeIfAbsent(
-                "homePageUrl",
-                field -> EurekaMetadata.origin(
-                                isSecure, hostName, (isSecure ? fields.securePort() : fields.port()).number())
-                        + '/');
+                "homePageUrl", field -> EurekaMetadata.origin(isSecure, hostName, fields.mainPort()) + '/');
         strings.compute(EurekaInstance.VIP, (field, registered) -> instance.vipAddress(field));
         strings.compute(EurekaInstance.SECURE_VIP, (field, registered) -> instance.vipAddress(field));
         return strings;

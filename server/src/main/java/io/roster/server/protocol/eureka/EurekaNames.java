@@ -21,7 +21,8 @@ final class EurekaNames {
     private static final Splitter COMMAS = Splitter.on(',').trimResults().omitEmptyStrings();
     private static final HexFormat CODES = HexFormat.of().withPrefix("%").withUpperCase();
     private static final Pattern ENCODED = Pattern.compile("(?:%\\p{XDigit}{2})++");
-    private static final Pattern SPECIAL = Pattern.compile("[\\p{Z}\\p{Cf},]|^@|(?<=@)@|%(?=\\p{XDigit}{2})");
+    private static final Pattern SPECIAL =
+            Pattern.compile("[\\p{Z}\\p{Cf},]|^@|(?<=@)@|%(?=(?i:2[05C]|40|[C-F]\\p{XDigit}))");
 
     private EurekaNames() {}
 

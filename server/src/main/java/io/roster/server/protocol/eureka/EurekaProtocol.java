@@ -69,7 +69,14 @@ public final class EurekaProtocol implements Feature {
         var registrations = new EurekaRegistrations(commands, clients, namespace);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
         this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
-        this.leases = new LeaseCalls(registry, access, decoder, registrations, deregistrations, clients.reconnects());
+        this.leases = new LeaseCalls(
+                registry,
+                access,
+                decoder,
+                registrations,
+                new AddressConflicts(registry, registrations),
+                deregistrations,
+                clients.reconnects());
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(new PollingClients(registry, namespace)::delayOf);
         startupGrace.awaitLateClients(RETURN_MS);

@@ -28,6 +28,7 @@ record LeaseCalls(
         AccessControl access,
         RegistrationDecoder decoder,
         EurekaRegistrations registrations,
+        AddressConflicts conflicts,
         Deregistrations deregistrations,
         Reconnects reconnects) {
 
@@ -67,7 +68,7 @@ record LeaseCalls(
                         .map(each -> registrations.renew(exchange, each))
                         .toList()),
                 renewed -> {
-                    if (needsRegistration(found)) {
+                    if (needsRegistration(found) || conflicts.isMisplaced(found.get(0))) {
                         throw registerAgain(id);
                     }
                     reconnects.redirectHeartbeat();
@@ -102,7 +103,7 @@ record LeaseCalls(
                 ? given
                 : given.with(given.state()
                         .replacing(EurekaRegistrations.fields(former.get(0)).state()));
-        AddressConflicts conflicts = new AddressConflicts(registry, registrations);
+
         return Futures.all(fields.services().names().stream()
                         .map(decoder::service)
                         .map(service -> conflicts

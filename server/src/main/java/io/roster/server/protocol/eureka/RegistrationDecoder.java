@@ -100,7 +100,7 @@ record RegistrationDecoder(Limits limits, String namespace) {
                 services,
                 state(sent, wallClockMs));
         check(fields);
-        InstanceKey key = limits.key(ip, (securePort.isEnabled() ? securePort : port).number(), "");
+        InstanceKey key = limits.key(ip, fields.mainPort(), "");
         Instance instance = new Instance(key, 1, true, true, metadata);
         limits.checkRules(instance);
         return instance.withEureka(fields);

@@ -4,12 +4,14 @@ package io.roster.server.scenario.protocol;
 
 import static io.roster.server.fixture.client.EurekaRequests.instance;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.UrlEscapers;
 import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.ExplainRequest;
 import io.roster.server.fixture.client.EurekaRequests;
+import io.roster.server.fixture.server.LoggedWarnings;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
 import io.roster.server.outcome.Futures;
@@ -104,22 +106,53 @@ class EurekaIdentityTest extends Sites {
         eureka.register(replica("b"));
 
         assertThat(eureka.list("/apps")).contains("WEB a OUT_OF_SERVICE");
+        assertThatThrownBy(() -> site.roster("undrain", "web", "b:3000"))
+                .hasMessageContaining("other instances have too");
+        drain("web", "a", 3000);
         site.roster("undrain", "web", "127.0.0.1:3000");
-        assertThat(eureka.list("/apps")).containsExactly("WEB a UP", "WEB b UP");
+        assertThat(eureka.list("/apps")).containsExactly("WEB a OUT_OF_SERVICE", "WEB b UP");
     }
 
     @Test
     void processesThatShareASecurePortAreKeptApartByTheirPlainPorts() {
-        for (int port : List.of(8990, 8991, 8990, 8991)) {
-            ObjectNode sent = instance("web", "p" + port, port);
-            sent.putObject("securePort").put("$", 443).put("@enabled", "true");
-            eureka.register(sent);
-        }
+        List.of(8990, 8991, 8990, 8991).forEach(port -> eureka.register(secure(port)));
 
         assertThat(eureka.list("/apps")).containsExactly("WEB p8990 UP", "WEB p8991 UP");
         assertThat(site.list("web"))
                 .extracting(each -> each.getPort() + " " + each.containsMetadata("secure"))
-                .containsExactly("443 true", "8991 false");
+                .containsExactly("8990 false", "8991 false");
+
+        assertThatThrownBy(() -> drain("web", "127.0.0.9", 443)).hasMessageContaining("several hosts");
+        drain("web", "127.0.0.9", 8990);
+        assertThat(Stream.of("p8990", "p8991").map(id -> eureka.status("DELETE /apps/WEB/" + id)))
+                .containsOnly(200);
+        List.of(8991, 8990).forEach(port -> eureka.register(secure(port)));
+        assertThat(eureka.list("/apps")).containsExactly("WEB p8990 OUT_OF_SERVICE", "WEB p8991 UP");
+    }
+
+    @Test
+    void aDrainStillAppliesWhenItsInstanceMovesToItsPlainPort() {
+        eureka.register(secure(8990));
+        drain("web", "127.0.0.9", 443);
+        eureka.register(secure(8991));
+
+        assertThat(eureka.list("/apps")).contains("WEB p8990 OUT_OF_SERVICE");
+    }
+
+    @Test
+    void theAddressOfTheRequestRevealsAPlaceholderAndAFormerContainer() throws IOException {
+        Site behindProxy =
+                site("proxied", Map.of(Setting.EUREKA_NAMESPACE, "public", Setting.TRUSTED_PROXIES, "127.0.0.1"));
+        EurekaRequests remote = EurekaRequests.to(behindProxy).with("X-Forwarded-For", "127.0.0.9");
+        try (LoggedWarnings warnings = new LoggedWarnings(folder)) {
+            remote.register(replica("a"));
+            remote.register(
+                    replica("old-pod").put("instanceId", folder.toString()).put("ipAddr", "127.0.0.9"));
+            remote.register(replica("new-pod").put("ipAddr", "127.0.0.9"));
+
+            assertThat(behindProxy.list("web")).extracting(each -> each.getIp()).containsExactly("127.0.0.9", "a");
+            assertThat(warnings.about(folder)).contains("is replaced by new-pod");
+        }
     }
 
     @Test
@@ -148,6 +181,12 @@ class EurekaIdentityTest extends Sites {
         assertThat(eureka.get("/apps").findValuesAsText("vipAddress"))
                 .hasSize(6)
                 .containsAll(names);
+    }
+
+    private static ObjectNode secure(int port) {
+        ObjectNode sent = instance("web", "p" + port, port);
+        sent.putObject("securePort").put("$", 443).put("@enabled", "true");
+        return sent;
     }
 
     private static ObjectNode replica(String host) {
