@@ -17,6 +17,9 @@ Spring Boot applications with Spring Cloud's Eureka client, and nothing that kno
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <cloud.version>2025.1.3</cloud.version>
+    <boot.version>4.0.9</boot.version>
+    <excluded.sources>**/Jersey*.java</excluded.sources>
     <web.group>org.springframework.boot</web.group>
     <web.starter>spring-boot-starter-webmvc</web.starter>
   </properties>
@@ -26,14 +29,14 @@ Spring Boot applications with Spring Cloud's Eureka client, and nothing that kno
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-dependencies</artifactId>
-        <version>2025.1.3</version>
+        <version>${cloud.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>4.0.9</version>
+        <version>${boot.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -61,6 +64,11 @@ Spring Boot applications with Spring Cloud's Eureka client, and nothing that kno
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
+        <configuration>
+          <excludes>
+            <exclude>${excluded.sources}</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -80,6 +88,25 @@ Spring Boot applications with Spring Cloud's Eureka client, and nothing that kno
         <web.group>org.springframework.cloud</web.group>
         <web.starter>spring-cloud-starter-gateway-server-webflux</web.starter>
       </properties>
+    </profile>
+    <profile>
+      <!-- This release has Netflix's eureka-client 1.10.14, with Jersey 1 and Ribbon. -->
+      <id>hoxton</id>
+      <properties>
+        <cloud.version>Hoxton.SR12</cloud.version>
+        <boot.version>2.3.12.RELEASE</boot.version>
+        <excluded.sources>none</excluded.sources>
+        <web.starter>spring-boot-starter-web</web.starter>
+      </properties>
+    </profile>
+    <profile>
+      <id>actuator</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -146,6 +146,7 @@ async def by_id(instance_id: str) -> str:
 COMMANDS: dict[str, Callable[..., Awaitable[object]]] = {
     "start": start,
     "stop": stop,
+    "discard": stop,
     "silence": silence,
     "override": override,
     "restore": restore,

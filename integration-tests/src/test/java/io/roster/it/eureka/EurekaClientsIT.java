@@ -4,8 +4,8 @@ package io.roster.it.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
-import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.eureka.EurekaApplication;
@@ -72,7 +72,7 @@ class EurekaClientsIT extends EurekaContract {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EXCLUDE, names = "NODE")
     void onlyAClientWithTheRightPasswordRegisters(Client client) {
         EurekaApplication orders = application(client);
         orders.start('a', "url=" + EurekaProgram.url(port));
@@ -110,24 +110,13 @@ class EurekaClientsIT extends EurekaContract {
         orders.awaitCached("");
     }
 
-    /** The manual names this number. */
     @Test
-    void springsFieldsTakeAboutAThirdOfTheMetadata() {
+    void springsFieldsLeaveTheMetadataLimitToTheApplication() {
         EurekaApplication orders = application(Client.SPRING);
-        String pod = "orders-7d9f8c6b5d-x2k4q";
-        orders.ask(
-                "start %s:orders:8080 orders ip=%s host=%s port=8080 beat=30 lease=90".formatted(pod, orders.ip, pod));
+        String notes = "x".repeat(950);
+        orders.start('a', "host=orders-7d9f8c6b5d-x2k4q notes=" + notes);
 
-        try (RosterClient sdk = sdk()) {
-            Instance listed = await().atMost(Timeouts.EVENT)
-                    .until(() -> sdk.getAllInstances(orders.name), all -> !all.isEmpty())
-                    .get(0);
-            assertThat(listed.metadata().entrySet().stream()
-                            .mapToInt(each ->
-                                    each.getKey().length() + each.getValue().length())
-                            .sum())
-                    .isBetween(330, 370);
-        }
+        assertThat(orders.fields('a')).containsEntry("metadata.notes", notes);
     }
 
     private RosterClient sdk() {

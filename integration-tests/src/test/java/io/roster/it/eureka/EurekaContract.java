@@ -4,6 +4,7 @@ package io.roster.it.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.eureka.EurekaApplication;
@@ -46,6 +47,8 @@ abstract class EurekaContract {
     private final Map<Client, EurekaProgram> programs = new EnumMap<>(Client.class);
     private final List<EurekaApplication> applications = new ArrayList<>();
 
+    private String url = "";
+
     /** The result that this registry must give. */
     abstract <T> T expected(T ofEureka, T ofRoster);
 
@@ -53,6 +56,7 @@ abstract class EurekaContract {
     abstract HttpRequest.Builder request(String path);
 
     final void startClients(String url) {
+        this.url = url;
         Stream.of(Client.values()).forEach(each -> programs.put(each, new EurekaProgram(each, url)));
         programs.values().forEach(EurekaProgram::awaitStart);
     }
@@ -68,7 +72,7 @@ abstract class EurekaContract {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EXCLUDE, names = "NODE")
     void anInstanceIsFoundByEachLookupUntilItStops(Client client) {
         EurekaApplication orders = application(client);
         orders.start('a', "");
@@ -94,6 +98,7 @@ abstract class EurekaContract {
 
         // The Python client does not decode the names of XML elements.
         boolean isXml = client == Client.PYTHON;
+        String actuator = client.isJava() ? "/actuator" : "";
         assertThat(orders.fields('a'))
                 .containsEntry("app", orders.name.toUpperCase(Locale.ROOT))
                 .containsEntry("vip", orders.name)
@@ -101,15 +106,15 @@ abstract class EurekaContract {
                 .containsEntry("host", "host-a")
                 .containsEntry("ip", orders.ip)
                 .containsEntry("port", "8080/true")
-                .containsEntry("secure", isXml ? expected("9443/false", "443/false") : "443/false")
+                .containsEntry("secure", isXml ? "9443/false" : "443/false")
                 .containsEntry("override", "UNKNOWN")
                 .containsEntry("beat", "1")
                 .containsEntry("lease", "3600")
                 .containsEntry("hasLeaseTimes", expected("true", "false"))
                 .containsEntry("dataCenter", "MyOwn")
                 .containsEntry("home", "http://host-a:8080/")
-                .containsEntry("statusPage", "http://host-a:8080" + (isXml ? "/info" : "/actuator/info"))
-                .containsEntry("health", "http://host-a:8080" + (isXml ? "/health" : "/actuator/health"));
+                .containsEntry("statusPage", "http://host-a:8080" + actuator + "/info")
+                .containsEntry("health", "http://host-a:8080" + actuator + "/health");
         assertThat(metadata(orders, 'a'))
                 .isEqualTo(Map.of(
                         "management.port",
@@ -130,8 +135,8 @@ abstract class EurekaContract {
 
         assertThat(orders.fields('a')).containsEntry("port", "8080/true").containsEntry("secure", "8443/true");
         assertThat(metadata(orders, 'a')).doesNotContainKey("secure");
-        // The Python client uses the plain port unless its caller prefers HTTPS.
-        orders.awaitAnswer("calls orders", client == Client.SPRING ? "https://host-a:8443" : "http://host-a:8080");
+        // The other clients leave the choice of the port to the application.
+        orders.awaitAnswer("calls orders", client.isJava() ? "https://host-a:8443" : "http://host-a:8080");
     }
 
     @ParameterizedTest
@@ -153,6 +158,7 @@ abstract class EurekaContract {
         assertThat(metadata(orders, 'a')).containsEntry("color", "blue").containsEntry("management.port", "8080");
     }
 
+    /** Jersey 1 parses any body of that response, and does not register if that fails. */
     @ParameterizedTest
     @EnumSource
     void aClientRegistersAgainAfterItsHeartbeatGets404(Client client) throws Exception {
@@ -160,9 +166,14 @@ abstract class EurekaContract {
         orders.start('a', "");
         orders.awaitCached("#a=UP");
 
-        assertThat(send(orders, "DELETE apps/orders/#a")).isEqualTo(200);
+        // The first return can be a registration that the client had still planned at its start.
+        for (int loss = 0; loss < 2; loss++) {
+            assertThat(send(orders, "DELETE apps/orders/#a")).isEqualTo(200);
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(
+                            () -> assertThat(send(orders, "GET apps/orders/#a")).isEqualTo(200));
+        }
 
-        orders.awaitAnswer("id #a", "#a=UP");
         orders.awaitCached("#a=UP");
     }
 
@@ -190,7 +201,7 @@ abstract class EurekaContract {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EXCLUDE, names = "NODE")
     void anInstanceTakesItselfOutOfServiceAndBack(Client client) {
         EurekaApplication orders = application(client);
         orders.start('a', "");
@@ -240,28 +251,95 @@ abstract class EurekaContract {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EXCLUDE, names = "NODE")
     void aNewInstanceRegistersAtTheAddressOfACrashedOne(Client client) {
         EurekaApplication orders = application(client);
         orders.start('a', "");
         orders.awaitCached("#a=UP");
         orders.silence('a');
 
-        orders.start('b', "port=8080");
+        orders.start('b', "host=host-a port=8080");
 
         orders.awaitCached(expected("#a=UP,#b=UP", "#b=UP"));
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EXCLUDE, names = "NODE")
     void theVipAddressDiffersFromTheName(Client client) {
         EurekaApplication orders = application(client);
         orders.start('a', "vip=orders-shop");
 
         orders.awaitCached("#a=UP");
         orders.awaitAnswer("vip orders-shop", "#a=UP");
-        orders.awaitAnswer("vip orders", expected("", "#a=UP"));
-        orders.awaitAnswer("cached orders-shop", expected("", "#a=UP"));
+        orders.awaitAnswer("vip orders", "");
+        orders.awaitAnswer("cached orders-shop", "");
+    }
+
+    /** The Python client calls applications, not VIP addresses. */
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "PYTHON")
+    void aCanaryWithItsOwnVipAddressGetsNoProductionCalls(Client client) {
+        EurekaApplication orders = application(client);
+        orders.start('a', "");
+        orders.start('b', "vip=orders-canary");
+        orders.awaitCached("#a=UP,#b=UP");
+
+        orders.awaitAnswer("calls orders-canary", "http://host-b:8081");
+        orders.awaitAnswer("calls orders", "http://host-a:8080");
+        assertThat(orders.ask("cached orders-canary")).isEmpty();
+    }
+
+    @Test
+    void replicasOnDifferentHostsShareAPlaceholderAsTheirIpAddress() {
+        EurekaApplication orders = application(Client.NODE);
+        List<Character> replicas = List.of('a', 'b', 'c');
+        replicas.forEach(each -> orders.start(each, "ip=127.0.0.1 port=3000"));
+
+        replicas.forEach(each -> assertThat(orders.ask("heartbeat #" + each)).isEqualTo("heartbeat"));
+        orders.awaitAnswer("calls orders", "http://host-a:3000,http://host-b:3000,http://host-c:3000");
+        replicas.forEach(each -> assertThat(orders.fields(each)).containsEntry("ip", "127.0.0.1"));
+
+        orders.stop('a');
+        orders.awaitCached("#b=UP,#c=UP");
+    }
+
+    @Test
+    void anInstanceOnAmazonRenewsAndCancelsWithTheIdOfItsMachine() {
+        EurekaApplication orders = application(Client.NODE);
+        orders.start('a', "dataCenter=Amazon");
+
+        assertThat(orders.ask("heartbeat #a")).isEqualTo("heartbeat");
+        assertThat(orders.fields('a')).containsEntry("dataCenter", "Amazon");
+
+        orders.stop('a');
+        orders.awaitCached("");
+    }
+
+    /** If the instance came as MODIFIED, this client would overwrite another one with it. */
+    @Test
+    void aConsumerThatReadsOnlyDeltasAddsANewInstance() {
+        EurekaApplication orders = application(Client.NODE);
+        orders.start('a', "");
+        orders.awaitAnswer("delta orders", "#a=UP");
+
+        orders.start('b', "");
+
+        orders.awaitAnswer("delta orders", "#a=UP,#b=UP");
+        assertThat(orders.ask("delta orders")).as("the same delta again").isEqualTo("#a=UP,#b=UP");
+    }
+
+    /** That path begins with {@code /eureka/v2/}. */
+    @Test
+    void theNodeClientWorksWithItsDefaultPath() {
+        try (EurekaProgram program = new EurekaProgram(Client.NODE, url.replace("/eureka/", ""));
+                EurekaApplication orders = application(program)) {
+            orders.start('a', "");
+            orders.awaitCached("#a=UP");
+            assertThat(orders.ask("heartbeat #a")).isEqualTo("heartbeat");
+
+            orders.stop('a');
+            orders.awaitCached("");
+        }
     }
 
     @Test
@@ -284,7 +362,7 @@ abstract class EurekaContract {
                 .isEqualTo(404);
         assertThat(send(orders, "GET apps?regions=east")).isEqualTo(200);
         assertThat(send(orders, "PUT apps/orders/#a/status?value=OFF")).isEqualTo(expected(500, 400));
-        assertThat(send(orders, "GET v2/apps")).isEqualTo(expected(200, 404));
+        assertThat(send(orders, "GET v2/apps")).isEqualTo(200);
         assertThat(send(orders, "GET status")).isEqualTo(expected(200, 404));
     }
 
@@ -293,7 +371,11 @@ abstract class EurekaContract {
     }
 
     final EurekaApplication application(Client client) {
-        var application = new EurekaApplication(program(client), applications.size() + 1);
+        return application(program(client));
+    }
+
+    private EurekaApplication application(EurekaProgram program) {
+        var application = new EurekaApplication(program, applications.size() + 1);
         applications.add(application);
         return application;
     }

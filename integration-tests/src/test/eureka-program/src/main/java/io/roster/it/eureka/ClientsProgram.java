@@ -10,7 +10,7 @@ import com.netflix.discovery.shared.Applications;
 import com.netflix.discovery.shared.resolver.DefaultEndpoint;
 import com.netflix.discovery.shared.transport.EurekaHttpClient;
 import com.netflix.discovery.shared.transport.EurekaHttpResponse;
-import com.netflix.discovery.shared.transport.jersey.TransportClientFactories;
+import com.netflix.discovery.shared.transport.TransportClientFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -61,13 +62,10 @@ public final class ClientsProgram {
         ConfigurableApplicationContext consumer = run(Map.of("eureka.client.register-with-eureka", "false"));
         discovery = consumer.getBean(DiscoveryClient.class);
         cache = consumer.getBean(EurekaRegistration.class).getEurekaClient();
-        TransportClientFactories<?> transport = consumer.getBean(TransportClientFactories.class);
-        requests = transport
-                .newTransportClientFactory(
-                        cache.getEurekaClientConfig(),
-                        List.of(),
-                        cache.getApplicationInfoManager().getInfo())
-                .newClient(new DefaultEndpoint(url));
+        // Hoxton has no bean for the transport.
+        var transport = (TransportClientFactory)
+                new DirectFieldAccessor(cache).getPropertyValue("eurekaTransport.transportClientFactory");
+        requests = transport.newClient(new DefaultEndpoint(url));
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -87,6 +85,7 @@ public final class ClientsProgram {
         switch (words[0]) {
             case "start" -> start(words[1], words[2], List.of(words).subList(3, words.length));
             case "stop" -> providers.remove(words[1]).close();
+            case "discard" -> discard(providers.remove(words[1]));
             case "silence" -> silence(providers.remove(words[1]));
             case "override" -> setStatus(providers.get(words[1]), words[2]);
             case "restore" -> setStatus(providers.get(words[1]), "CANCEL_OVERRIDE");
@@ -110,6 +109,7 @@ public final class ClientsProgram {
                         .map(each -> each.getUri().toString())
                         .sorted()
                         .collect(Collectors.joining(","));
+            case "indexed" -> indexed(words[1]);
             case "reloaded" -> Boolean.toString(hasReloaded());
             case "application" -> found(requests.getApplication(words[1]), ClientsProgram::instances);
             case "instance" -> found(requests.getInstance(words[1], words[2]), Stream::of);
@@ -157,11 +157,17 @@ public final class ClientsProgram {
                 "off",
                 "logging.level.root",
                 "warn"));
+        properties.put("spring.cloud.bootstrap.enabled", "false");
         properties.putAll(own);
         return new SpringApplicationBuilder(Plain.class)
                 .web(WebApplicationType.NONE)
                 .properties(properties)
                 .run();
+    }
+
+    /** The client's shutdown waits 3 s for one of its threads. */
+    private static void discard(ConfigurableApplicationContext provider) {
+        new Thread(provider.getBean(EurekaRegistration.class).getEurekaClient()::shutdown).start();
     }
 
     private static void silence(ConfigurableApplicationContext provider) {
@@ -172,6 +178,16 @@ public final class ClientsProgram {
     /** As the actuator's endpoint serviceregistry does. */
     private static void setStatus(ConfigurableApplicationContext provider, String status) {
         provider.getBean(EurekaServiceRegistry.class).setStatus(provider.getBean(EurekaRegistration.class), status);
+    }
+
+    private String indexed(String name) {
+        Stream<InstanceInfo> byVipAddress =
+                Stream.of(false, true).flatMap(isSecure -> cache.getInstancesByVipAddress(name, isSecure).stream());
+        return Stream.concat(cached(name), byVipAddress)
+                .map(InstanceInfo::getIPAddr)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(","));
     }
 
     /** A whole list replaces the object, and a delta changes it. */

@@ -11,7 +11,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** A service that calls others by their names, and names no registry. */
@@ -24,7 +23,7 @@ public class ServiceProgram {
         System.out.println("STARTED");
     }
 
-    /** The Eureka client would use a load-balanced {@link RestClient.Builder} for its own requests. */
+    /** The Eureka client would use a load-balanced {@code RestClient.Builder} for its own requests. */
     @Bean
     @LoadBalanced
     RestTemplate calls() {
