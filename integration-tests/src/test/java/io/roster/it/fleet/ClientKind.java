@@ -11,11 +11,12 @@ enum ClientKind {
     NACOS_1,
     NACOS_2,
     EUREKA,
+    EUREKA_JERSEY,
     DNS,
     XDS;
 
     static List<ClientKind> providers() {
-        return List.of(SDK, NACOS_1, NACOS_2, EUREKA);
+        return List.of(SDK, NACOS_1, NACOS_2, EUREKA, EUREKA_JERSEY);
     }
 
     boolean listensToConfigs() {

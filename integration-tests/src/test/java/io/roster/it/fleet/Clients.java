@@ -38,7 +38,11 @@ final class Clients {
             case SDK_WITHOUT_SUBSCRIPTION -> new SdkClient(task, false);
             case NACOS_1 -> host(kind, () -> nacos(NacosVersion.V1_4_8)).start(task);
             case NACOS_2 -> host(kind, () -> nacos(NacosVersion.V2_5_1)).start(task);
-            case EUREKA -> host(kind, Clients::eureka).start(task);
+            case EUREKA ->
+                host(kind, () -> eureka("eureka-program", "FleetProgram")).start(task);
+            case EUREKA_JERSEY ->
+                host(kind, () -> eureka("eureka-hoxton-program", "JerseyFleetProgram"))
+                        .start(task);
             case DNS -> new Polling(() -> resolve(task));
             case XDS -> new EndpointWatch(task.ports(), Provider.SERVICE, ips -> show(task, ips))::close;
         };
@@ -58,12 +62,9 @@ final class Clients {
                 NacosClientsProgram.class.getName());
     }
 
-    private static ExternalProgram eureka() {
+    private static ExternalProgram eureka(String program, String mainClass) {
         return ExternalProgram.java(
-                List.of("-Xmx512m"),
-                "eureka-program/classes",
-                "eureka-program/libs",
-                "io.roster.it.eureka.FleetProgram");
+                List.of("-Xmx512m"), program + "/classes", program + "/libs", "io.roster.it.eureka." + mainClass);
     }
 
     /** The JDK's resolver. It asks the next member after a timeout or SERVFAIL, and has no cache. */

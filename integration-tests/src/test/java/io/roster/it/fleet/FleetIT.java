@@ -297,7 +297,7 @@ class FleetIT {
 
     private Fleet startedWith(Path jar) throws Exception {
         if (started == null) {
-            TestTools.assumeJavaPrograms("eureka-program");
+            TestTools.assumeJavaPrograms("eureka-program", "eureka-hoxton-program");
             Path folder = Files.createTempDirectory(Files.createDirectories(Path.of("target", "fleet")), "run-");
             DiskImage.assumePossible(folder);
             started = new Fleet(folder, jar);

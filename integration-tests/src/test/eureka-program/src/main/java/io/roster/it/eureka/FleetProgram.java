@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -22,17 +23,26 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Runs the fleet test's Spring applications with Eureka's client. ClientHost.java describes its commands. */
 public final class FleetProgram {
 
-    private static final String SERVICE = "fleet";
+    static final String SERVICE = "fleet";
+
+    record Application(EurekaClient client, Runnable shutdown) {}
 
     private FleetProgram() {}
 
     public static void main(String[] arguments) throws IOException {
+        run(FleetProgram::start);
+    }
+
+    /** Executes the commands, with a function that starts an application from Spring's properties. */
+    static void run(Function<Map<String, Object>, Application> starter) throws IOException {
         ExecutorService threads = Executors.newCachedThreadPool();
-        Map<String, CompletableFuture<ConfigurableApplicationContext>> clients = new HashMap<>();
+        Map<String, CompletableFuture<Application>> clients = new HashMap<>();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ");
-            clients.computeIfAbsent(words[1], id -> CompletableFuture.supplyAsync(() -> start(words), threads))
+            clients.computeIfAbsent(
+                            words[1],
+                            id -> CompletableFuture.supplyAsync(() -> starter.apply(properties(words)), threads))
                     .thenAcceptAsync(client -> execute(words, client), threads)
                     .exceptionally(failure -> {
                         System.out.println("failed " + String.join(" ", words) + ": " + failure);
@@ -42,30 +52,34 @@ public final class FleetProgram {
         Runtime.getRuntime().halt(0);
     }
 
-    private static void execute(String[] words, ConfigurableApplicationContext client) {
-        if (!words[0].equals("start")) {
-            client.close();
+    private static void execute(String[] words, Application application) {
+        if (words[0].equals("start")) {
+            printLists(words[1], application.client());
+        } else {
+            application.shutdown().run();
             System.out.println("deregistered " + words[1]);
         }
     }
 
     /** Spring's logging cannot be set up by two threads at once. */
-    private static synchronized ConfigurableApplicationContext start(String[] words) {
+    private static synchronized Application start(Map<String, Object> properties) {
         ConfigurableApplicationContext application = new SpringApplicationBuilder(ClientsProgram.Plain.class)
                 .web(WebApplicationType.NONE)
-                .properties(properties(words))
+                .properties(properties)
                 .run();
-        EurekaClient client = application.getBean(EurekaRegistration.class).getEurekaClient();
+        return new Application(application.getBean(EurekaRegistration.class).getEurekaClient(), application::close);
+    }
+
+    private static void printLists(String id, EurekaClient client) {
         client.registerEventListener(event -> {
             if (event instanceof CacheRefreshedEvent) {
                 String list = client.getInstancesByVipAddress(SERVICE, false).stream()
                         .map(each -> each.getIPAddr() + "*-1")
                         .distinct()
                         .collect(Collectors.joining(","));
-                System.out.println("list " + words[1] + ' ' + list);
+                System.out.println("list " + id + ' ' + list);
             }
         });
-        return application;
     }
 
     /** The intervals are shorter than by default, so that a fault outlasts a lease. */
