@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Dismissal {
 
-    private static final Logger log = LoggerFactory.getLogger(ClusterGroup.class);
+    private static final Logger log = LoggerFactory.getLogger(Dismissal.class);
 
     /** A copy of a small log takes less time than clients need to move. */
     private static final int COPY_SECONDS = 3;

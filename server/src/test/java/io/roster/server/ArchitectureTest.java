@@ -83,7 +83,7 @@ class ArchitectureTest {
             "security.authentication.LoginTokens",
             "security.oidc.IssuedToken",
             // What the server has compressed itself.
-            "protocol.eureka.CompressedResponse",
+            "protocol.eureka.GzipPart",
             // The operator's files, and responses of servers that the operator has named.
             "admin.rollout.PrometheusDecoder",
             "migration.nacos.NacosHttp",
