@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real Eureka clients against Roster. Unless a test says otherwise, they log in with a token as their password. */
-@Tag("spring")
+@Tag("eureka")
 class EurekaClientsIT extends EurekaContract {
 
     private final ApiToken token = ApiToken.random();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real Eureka clients keep their lists right with Roster's deltas alone. A wrong hash would make them fetch a whole list. */
-@Tag("spring")
+@Tag("eureka")
 class EurekaDeltaIT {
 
     @ParameterizedTest

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Spring copies an application's status in the registry into {@code /actuator/health}, which Roster checks. That loop must not
  * keep an instance down. The service has two Spring instances, which are also its consumers, and a spare one that stays healthy.
  */
-@Tag("spring")
+@Tag("eureka")
 class EurekaHealthIT {
 
     private static final String SPRING_IP = "127.0.0.1";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A gateway and two services take the steps of the manual's page eureka.md. No application retries a call. */
-@Tag("spring")
+@Tag("eureka")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class EurekaMoveIT {
 

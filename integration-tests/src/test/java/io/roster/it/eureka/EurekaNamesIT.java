@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Grants compare names exactly, but Eureka's Java client ignores their case and splits VIP addresses at commas. A token for the
  * prefix {@code shop} registers generated names that this client could take for those of other services.
  */
-@Tag("spring")
+@Tag("eureka")
 class EurekaNamesIT {
 
     private static final String OWN_IP = "127.0.2.1";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Shows that {@link EurekaContract} describes a real Eureka server. */
-@Tag("spring")
+@Tag("eureka")
 class EurekaReferenceIT extends EurekaContract {
 
     private @Nullable EurekaServerProcess server;

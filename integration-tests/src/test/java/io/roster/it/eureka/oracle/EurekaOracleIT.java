@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares Roster with a real Eureka server, request by request. */
-@Tag("spring")
+@Tag("eureka")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EurekaOracleIT {
 
