@@ -290,7 +290,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
             WantedReplicas copies,
             Map<InstanceKey, String> refusals) {
         Map<InstanceKey, Instance> here = LocalServices.byKey(claims.stream()
-                .filter(ClaimView::isNewest)
+                .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
                 .map(ClaimView::effective)
                 .filter(Instance::isEnabled));
         Map<InstanceKey, Instance> there =

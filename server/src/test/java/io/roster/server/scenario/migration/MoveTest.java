@@ -36,6 +36,7 @@ import io.roster.proto.v1.SourceNamespace;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.fixture.TcpProxy;
+import io.roster.server.fixture.client.EurekaRequests;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
 import io.roster.server.fixture.server.Sites;
@@ -460,6 +461,26 @@ class MoveTest extends Sites {
         assertThat(lists).doesNotContain(Set.of());
         there.deregister("orders", 1, true);
         there.awaitPorts("orders", 4);
+    }
+
+    @Test
+    void anotherSiteGetsAEurekaInstanceWithItsHostNameAndACanaryOnlyUnderItsVipAddress() throws IOException {
+        Site there = site("there", Map.of(Setting.EUREKA_NAMESPACE, "public"));
+        Site here = site("here", Map.of(Setting.EUREKA_NAMESPACE, "public"));
+        Map.of("bill", there, "shop", here).forEach((app, site) -> {
+            EurekaRequests.to(site).register(EurekaRequests.instance(app, "stable", 1));
+            EurekaRequests.to(site)
+                    .register(EurekaRequests.instance(app, "canary", 2).put("vipAddress", app + "-canary"));
+        });
+        here.check(Api.ROSTER.at(there.port()));
+        here.start(StartMoveRequest.newBuilder().setReserve(true));
+
+        Map.of("bill", here, "shop", there).forEach((app, site) -> {
+            site.awaitPorts(app + "-canary", 2);
+            site.awaitPorts(app, 1);
+        });
+        assertThat(EurekaRequests.to(here).get("/vips/bill").findValuesAsText("hostName"))
+                .containsExactly("host-9");
     }
 
     @Test
