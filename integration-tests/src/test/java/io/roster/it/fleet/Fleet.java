@@ -37,6 +37,9 @@ final class Fleet {
     /** After a long outage, gRPC's xDS client waits up to two minutes before it connects again. */
     private static final Duration NEWS = Duration.ofSeconds(150);
 
+    /** All Nacos clients of a process may read a configuration five times a second. Faster writes would starve one. */
+    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(3);
+
     /** It needs several results, so that a member that has forgotten them lists the instance for some seconds. */
     private static final String FAILING_CHECK = "http:/;interval=2s;fall=3";
 
@@ -248,9 +251,13 @@ final class Fleet {
                 NEWS,
                 () -> assertThat(oracle.pendingLists()).isEmpty());
         long awaited = content + 1;
+        Stopwatch sinceWrite = Stopwatch.createUnstarted();
         expect("the contents of all listeners", NEWS, () -> {
-            content++;
-            publish(0, Client.CONFIG);
+            if (!sinceWrite.isRunning() || sinceWrite.elapsed().compareTo(BETWEEN_WRITES) > 0) {
+                content++;
+                publish(0, Client.CONFIG);
+                sinceWrite.reset().start();
+            }
             assertThat(oracle.listenersBehind(awaited)).isEmpty();
         });
     }
