@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The main {@link EurekaFields} as metadata, for consumers of other protocols and for servers of version 4. Any client can
- * write these keys, so they are read only from a server that sends nothing better. Stateless.
+ * write these keys, so they are read only from such a server, and from the replicas of another site. Stateless.
  */
 public final class EurekaMetadata {
 

@@ -64,4 +64,9 @@ public record InstanceFacts(
         return new InstanceFacts(
                 instance, otherKeys, isTimedOut, isFailing, application, override, all, inTrafficSinceMs);
     }
+
+    public InstanceFacts withInstance(Instance other) {
+        return new InstanceFacts(
+                other, otherKeys, isTimedOut, isFailing, application, override, drains, inTrafficSinceMs);
+    }
 }

@@ -5,7 +5,6 @@ package io.roster.server.migration.sync;
 import com.google.common.collect.Sets;
 import io.roster.server.client.Client;
 import io.roster.server.core.command.EphemeralCommand;
-import io.roster.server.core.model.EurekaMetadata;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
@@ -223,8 +222,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         Client client = synchronizer.clients().of(service);
         Map<InstanceKey, Instance> present = ownReplicas(claims);
         Map<InstanceKey, Instance> next = marked(copies.here(), synchronizer.origin());
-        // Eureka's clients call the host name and the port that an instance has at its own site.
-        next.replaceAll((key, copy) -> EurekaMetadata.read(copy));
+
         List<Registration> all = claims.stream()
                 .map(ClaimView::registration)
                 .filter(claim -> MigrationMarks.isFrom(claim.instance(), synchronizer.origin()))

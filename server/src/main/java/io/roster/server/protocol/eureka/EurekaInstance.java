@@ -6,6 +6,7 @@ import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.Role;
@@ -34,8 +35,10 @@ record EurekaInstance(
     static final String SECURE_VIP = "secureVipAddress";
 
     /** A client holds one instance for each ID. It gets the one that this order puts last. */
-    static final Comparator<EurekaInstance> PRECEDENCE =
-            Comparator.comparingLong(EurekaInstance::changedAtMs).thenComparing(each -> each.status == EurekaStatus.UP);
+    static final Comparator<EurekaInstance> PRECEDENCE = Comparator.comparing(
+                    (EurekaInstance each) -> !MigrationMarks.isCopy(each.values))
+            .thenComparingLong(EurekaInstance::changedAtMs)
+            .thenComparing(each -> each.status == EurekaStatus.UP);
 
     /** How often a document repeats the name and the address of an instance, at most, in bytes for each character. */
     private static final int REPEATS = 12;

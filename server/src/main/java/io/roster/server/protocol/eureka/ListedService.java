@@ -5,11 +5,14 @@ package io.roster.server.protocol.eureka;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaMetadata;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.Listing;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
@@ -36,7 +39,7 @@ final class ListedService {
         this.facts = facts;
         this.atMs = atMs;
         this.eurekaName = EurekaNames.folded(EurekaNames.of(facts.service()));
-        for (Listing.Entry entry : entries("")) {
+        for (Listing.Entry entry : Lists.transform(entries(""), ListedService::withFieldsOfReplica)) {
             EurekaFields fields = entry.facts().instance().eureka();
             boolean hasOwnNames = fields != null && !fields.isPartial();
             boolean isListed = entry.reason() != Listing.Reason.SHADOWED && entry.reason() != Listing.Reason.RESERVE;
@@ -100,6 +103,18 @@ final class ListedService {
     private List<Listing.Entry> entries(String zone) {
         return Listing.of(facts, new ListConsumer(zone, View.ALL, ListConsumer.Dialect.NACOS), atMs)
                 .entries();
+    }
+
+    /** Sites exchange only metadata, and clients must call the host name that an instance has at its own site. */
+    private static Listing.Entry withFieldsOfReplica(Listing.Entry entry) {
+        Instance instance = entry.facts().instance();
+        return instance.eureka() == null && MigrationMarks.isCopy(instance)
+                ? new Listing.Entry(
+                        entry.service(),
+                        entry.facts().withInstance(EurekaMetadata.read(instance)),
+                        entry.seen(),
+                        entry.reason())
+                : entry;
     }
 
     /** An instance of another protocol gets an ID in the form that Spring uses. */

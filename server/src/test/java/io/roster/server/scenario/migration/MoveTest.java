@@ -478,9 +478,9 @@ class MoveTest extends Sites {
         Map.of("bill", here, "shop", there).forEach((app, site) -> {
             site.awaitPorts(app + "-canary", 2);
             site.awaitPorts(app, 1);
+            assertThat(EurekaRequests.to(site).get("/vips/" + app).findValuesAsText("hostName"))
+                    .containsExactly("host-9");
         });
-        assertThat(EurekaRequests.to(here).get("/vips/bill").findValuesAsText("hostName"))
-                .containsExactly("host-9");
     }
 
     @Test

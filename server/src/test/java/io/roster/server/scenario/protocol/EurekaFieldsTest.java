@@ -103,6 +103,25 @@ class EurekaFieldsTest extends Sites {
     }
 
     @Test
+    void aReplicaCannotHideAnInstanceOrJoinAnotherApplication() {
+        eureka.register(instance("orders", "a", 1));
+        Map<String, String> copied = Map.of(
+                "roster.copy",
+                "other",
+                "eureka.instanceId",
+                "a",
+                "eureka.app",
+                "ORDERS",
+                "eureka.lastDirtyTimestamp",
+                "2000");
+        List.of("orders", "shop")
+                .forEach(service -> site.register(service, Site.instance(2).putAllMetadata(copied)));
+
+        assertThat(eureka.get("/apps/ORDERS").findValuesAsText("hostName")).containsExactly("host-9");
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP", "SHOP a UP");
+    }
+
+    @Test
     void theWholeLimitOfMetadataIsLeftToTheApplication() {
         ObjectNode sent = instance("orders", "a", 1).put("hostName", "h".repeat(200));
         sent.putObject("metadata").put("k", "v".repeat(Limits.DEFAULT.metadataLength() - 1));
