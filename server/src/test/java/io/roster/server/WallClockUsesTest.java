@@ -79,6 +79,8 @@ class WallClockUsesTest {
             " ",
             // Credentials expire by the time of their issuer.
             "AccessControl IssuedToken Issuers SingleSignOn",
+            // As in Eureka, the server's time stands in for a missing timestamp of the client.
+            "LeaseCalls",
             // A file's time only shows that it has changed.
             "FileWatcher JournalFile");
 
