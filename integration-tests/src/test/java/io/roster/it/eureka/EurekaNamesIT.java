@@ -161,7 +161,7 @@ class EurekaNamesIT {
 
     private static void assertNoForeignInstances(EurekaProgram consumer, List<Victim> victims) {
         assertThat(victims).allSatisfy(each -> {
-            // The client cannot tell names apart that differ only in case, so it may have neither service.
+            // The client ignores the case of names, so it may have neither service.
             List<String> allowed = each.imitation().contains(",") ? List.of(OWN_IP) : List.of(OWN_IP, "");
             assertThat(consumer.ask("indexed " + each.name()))
                     .as(describe(each))

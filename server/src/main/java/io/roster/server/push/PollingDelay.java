@@ -5,7 +5,7 @@ package io.roster.server.push;
 /**
  * How long clients that poll may still lack a list.
  *
- * @param problem says so to an operator; empty if no time is left
+ * @param problem the message for an operator; empty if no time is left
  */
 public record PollingDelay(long leftMs, String problem) {
 

@@ -349,7 +349,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Of services that a consumer cannot tell apart, those that it may get: every account that may write one of the
+     * Chooses among services that have the same name for a consumer: every account that may write one of the
      * result may write them all. The result keeps the order, can be empty, and holds until {@link #onChange}.
      */
     public List<ServiceName> safeSpellings(Collection<ServiceName> spellings) {

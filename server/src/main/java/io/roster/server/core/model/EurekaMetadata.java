@@ -65,7 +65,7 @@ public final class EurekaMetadata {
         return KEYS.contains(key);
     }
 
-    /** Whether an instance has this metadata, whoever has written it. */
+    /** Whether an instance has this metadata, from the server or from a client. */
     public static boolean isIn(Instance instance) {
         return instance.metadata().containsKey(ID);
     }

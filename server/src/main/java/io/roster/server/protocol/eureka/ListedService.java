@@ -43,7 +43,7 @@ final class ListedService {
             EurekaFields fields = entry.facts().instance().eureka();
             boolean hasOwnNames = fields != null && !fields.isPartial();
             boolean isListed = entry.reason() != Listing.Reason.SHADOWED && entry.reason() != Listing.Reason.RESERVE;
-            // Clients would split the service's name, and find the instance under names that nobody has authorized.
+            // Clients would split the service's name, and find the instance under names outside its user's grants.
             if (isListed && (hasOwnNames || !eurekaName.contains(","))) {
                 byApplication
                         .computeIfAbsent(

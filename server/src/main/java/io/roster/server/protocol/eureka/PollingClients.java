@@ -7,7 +7,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.PollingDelay;
 
-/** Tells how long Eureka's clients in a namespace may lack a list. Thread: any. */
+/** Computes how long Eureka's clients in a namespace may lack a list. Thread: any. */
 record PollingClients(Registry registry, String namespace) {
 
     /** By default, a client polls every 30 s, and Spring Cloud's load balancer keeps the result for another 35 s. */
