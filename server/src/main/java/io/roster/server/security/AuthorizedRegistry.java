@@ -84,16 +84,25 @@ public final class AuthorizedRegistry {
      */
     public <T extends @Nullable Object> void executeIfAuthorized(
             Caller caller, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
-        Role role = CommandPermissions.of(command.getClass());
+        execute(caller, CommandPermissions.of(command.getClass()), command, requestKey, ack);
+    }
+
+    /** Executes an operator's command for a caller with {@code write}. It must change nothing that an operator has set. */
+    public <T extends @Nullable Object> void executeAsWriter(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+        execute(caller, Role.WRITE, command, 0, ack);
+    }
+
+    private <T extends @Nullable Object> void execute(
+            Caller caller, Role needed, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (access.isOn()) {
             try {
-                access.authorize(caller, role, command.service(), nameOf(command));
+                access.authorize(caller, needed, command.service(), nameOf(command));
             } catch (RegistryException refusal) {
                 ack.done(Outcome.refused(refusal));
                 return;
             }
         }
-        if (role != Role.OPERATE) {
+        if (CommandPermissions.of(command.getClass()) != Role.OPERATE) {
             executor.execute(
                     command, requestKey, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
             return;
