@@ -27,6 +27,7 @@ export default {
   'Config.Export': '导出配置',
   'SetOverride': '覆盖实例设置',
   'ReplaceOverrides': '覆盖实例设置',
+  'SwapOverride': '覆盖实例设置',
   'RemoveOverride': '移除覆盖',
   'Drain': '摘除流量',
   'Undrain': '恢复流量',

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.OverrideFields;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -20,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,8 +112,35 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             InstanceOverride former = target.override(key);
             InstanceOverride override = former == null ? patch : former.patchedWith(patch);
             target.setOverrides(Map.of(key, override), condition);
+            target.setOrigins(key, target.origins(key).without(patch::replaces));
             target.endDrains(key, drain -> ReleasedForm.ends(patch, drain));
             return override;
+        }
+    }
+
+    /**
+     * Replaces the override of an instance on behalf of a writer or a migration. It ends no drain.
+     *
+     * @param expected the override that the caller has read; else ABORTED
+     * @param next without values to remove it
+     */
+    record SwapOverride(ServiceName service, InstanceKey key, AttributedOverride expected, AttributedOverride next)
+            implements DurableCommand<@Nullable Void> {
+
+        @Override
+        public @Nullable Void applyTo(DurablePart target) {
+            InstanceOverride present = target.override(key);
+            if (!expected.equals(
+                    present == null ? AttributedOverride.NONE : new AttributedOverride(present, target.origins(key)))) {
+                throw RegistryException.aborted("the override of " + key + " has just changed; try again");
+            }
+            if (!next.fields().isEmpty()) {
+                target.setOverrides(Map.of(key, next.values()), SetOverride.Condition.ALWAYS);
+                target.setOrigins(key, next.origins());
+            } else if (present != null) {
+                target.removeOverride(key, null);
+            }
+            return null;
         }
     }
 
@@ -181,6 +212,9 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             keys.forEach(key -> edited.put(key, edited(target.override(key), target.limits())));
             target.setOverrides(
                     edited, isChecked ? SetOverride.Condition.ALWAYS : SetOverride.Condition.INSTANCE_REGISTERED);
+            Set<String> fields =
+                    entries.keySet().stream().map(OverrideFields::metadata).collect(Collectors.toSet());
+            keys.forEach(key -> target.setOrigins(key, target.origins(key).without(fields::contains)));
             return keys;
         }
 
@@ -209,6 +243,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         @Override
         public @Nullable Void applyTo(DurablePart target) {
             target.setOverrides(overrides, SetOverride.Condition.INSTANCE_REGISTERED);
+            overrides.keySet().forEach(key -> target.setOrigins(key, OverrideOrigins.OPERATOR));
             overrides.keySet().forEach(key -> target.endDrains(key, drain -> !drain.isHeld()));
             for (InstanceKey key : removed) {
                 target.endDrains(key, drain -> !drain.isHeld());

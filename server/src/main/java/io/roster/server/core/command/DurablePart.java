@@ -7,6 +7,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ServiceSettings;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,12 @@ public interface DurablePart {
      * @param condition that of the command; with {@code INSTANCE_REGISTERED} they get no revision, as on servers of version 1
      */
     void setOverrides(Map<InstanceKey, InstanceOverride> overrides, DurableCommand.SetOverride.Condition condition);
+
+    /** The origins of the values in the override of an instance. */
+    OverrideOrigins origins(InstanceKey key);
+
+    /** Replaces them. The instance must have an override. */
+    void setOrigins(InstanceKey key, OverrideOrigins origins);
 
     /** Removes the override of an instance; NOT_FOUND if there is none, ABORTED if it has another revision than an expected one. */
     void removeOverride(InstanceKey key, @Nullable Long expectedRevision);

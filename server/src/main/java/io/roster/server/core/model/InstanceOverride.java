@@ -43,6 +43,15 @@ public record InstanceOverride(
         return new InstanceOverride(repeatsDisabled ? null : enabled, repeatsWeight ? null : weight, metadata);
     }
 
+    /** Whether {@link #patchedWith} this override replaces one of the {@link OverrideFields}. */
+    public boolean replaces(String field) {
+        return switch (field) {
+            case OverrideFields.ENABLED -> enabled != null;
+            case OverrideFields.WEIGHT -> weight != null;
+            default -> metadata != null;
+        };
+    }
+
     /** This override with the values of a newer one, as far as that has any. */
     public InstanceOverride patchedWith(InstanceOverride newer) {
         return new InstanceOverride(

@@ -26,6 +26,8 @@ public final class AuditDetails {
             return Lists.transform(deregister.keys(), Object::toString);
         } else if (command instanceof DurableCommand.SetOverride set) {
             return List.of(set.key() + values(set.patch()));
+        } else if (command instanceof DurableCommand.SwapOverride swap) {
+            return List.of(swap.key() + values(swap.next().values()));
         } else if (command instanceof DurableCommand.RemoveOverride remove) {
             return List.of(remove.key().toString());
         } else if (command instanceof DurableCommand.SetHealth set) {

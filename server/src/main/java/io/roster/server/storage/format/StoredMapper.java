@@ -14,11 +14,13 @@ import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.proto.storage.v1.StoredSettings;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
@@ -26,6 +28,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Converts between the values of the registry and their stored messages, without checks. Stateless; thread: any. */
 public final class StoredMapper {
@@ -202,5 +206,24 @@ public final class StoredMapper {
 
     public static Namespace namespace(StoredNamespace stored) {
         return new Namespace(stored.getId(), stored.getName(), stored.getDescription(), stored.getParent());
+    }
+
+    /** An operator's override has no origins, so that earlier releases can read it. */
+    public static StoredOverride override(InstanceKey key, AttributedOverride override) {
+        OverrideOrigins origins = override.origins();
+        return override(key, override.values()).toBuilder()
+                .addAllWritten(new TreeSet<>(origins.written()))
+                .addAllCopied(new TreeSet<>(origins.copied()))
+                .setDisabledInSource(origins.isDisabledInSource())
+                .build();
+    }
+
+    public static AttributedOverride attributed(StoredOverride stored) {
+        return new AttributedOverride(
+                override(stored),
+                new OverrideOrigins(
+                        Set.copyOf(stored.getWrittenList()),
+                        Set.copyOf(stored.getCopiedList()),
+                        stored.getDisabledInSource()));
     }
 }

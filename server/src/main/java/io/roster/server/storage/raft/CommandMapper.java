@@ -77,6 +77,10 @@ final class CommandMapper {
             } else {
                 stored.setEndOverride(StoredOverride.newBuilder().setKey(key).setRevision(revision));
             }
+        } else if (command instanceof DurableCommand.SwapOverride swap) {
+            stored.getSwapOverrideBuilder()
+                    .setExpected(StoredMapper.override(swap.key(), swap.expected()))
+                    .setNext(StoredMapper.override(swap.key(), swap.next()));
         } else if (command instanceof ReplaceOverrides replace) {
             StoredOverrides.Builder overrides = StoredOverrides.newBuilder().addAllRemoved(stored(replace.removed()));
             replace.overrides().forEach((key, value) -> overrides.addOverrides(StoredMapper.override(key, value)));
@@ -284,6 +288,12 @@ final class CommandMapper {
                                 : stored.getAnyInstance()
                                         ? SetOverride.Condition.ALWAYS
                                         : SetOverride.Condition.INSTANCE_REGISTERED);
+            case SWAP_OVERRIDE ->
+                new DurableCommand.SwapOverride(
+                        service,
+                        StoredMapper.key(stored.getSwapOverride().getNext().getKey()),
+                        StoredMapper.attributed(stored.getSwapOverride().getExpected()),
+                        StoredMapper.attributed(stored.getSwapOverride().getNext()));
             case END_OVERRIDE ->
                 new RemoveOverride(
                         service,

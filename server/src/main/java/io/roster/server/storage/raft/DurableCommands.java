@@ -95,6 +95,9 @@ public final class DurableCommands {
         if (command instanceof SetOverride set) {
             result = convert(set.service(), List.of(set.key()))
                     .thenCompose(done -> override(withoutMarks(set), requestKey));
+        } else if (command instanceof DurableCommand.SwapOverride swap) {
+            result = convert(swap.service(), List.of(swap.key()))
+                    .thenCompose(done -> change(swap, List.of(swap.key()), requestKey));
         } else if (command instanceof RemoveOverride remove) {
             result = convert(remove.service(), List.of(remove.key()))
                     .thenCompose(done -> store.submit(remove, requestKey));
@@ -261,9 +264,9 @@ public final class DurableCommands {
         long bytes = copy.overrideBytes();
         var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
         int most = registry.limits().overrides().count();
-        if (more > 0
-                && store.services().overrideCount() + more
-                        > (long) most * registry.shards().size()) {
+        // Writers and migrations leave half of the room to operators.
+        long room = (long) most * registry.shards().size() / (command instanceof DurableCommand.SwapOverride ? 2 : 1);
+        if (more > 0 && store.services().overrideCount() + more > room) {
             throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);

@@ -3,6 +3,7 @@
 package io.roster.server.storage.raft;
 
 import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -72,6 +73,13 @@ public final class DurableDrains {
     public Entry entry(ServiceName service, InstanceKey key) {
         ServiceData data = store.services().about(service, List.of(key));
         return new Entry(service, key, data.ownOverride(key), data.drainsOf(key));
+    }
+
+    /** The override that is stored under a key, without the effect of drains. */
+    public AttributedOverride override(ServiceName service, InstanceKey key) {
+        ServiceData data = store.services().about(service, List.of(key));
+        InstanceOverride values = data.ownOverride(key);
+        return values == null ? AttributedOverride.NONE : new AttributedOverride(values, data.origins(key));
     }
 
     /** Starts or ends a drain; completes when every reader of this server sees it. */

@@ -9,6 +9,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -108,7 +109,7 @@ final class ServiceData {
         if (kept == null || own == null) {
             removeOverride(key);
         } else {
-            putOverride(key, new KeptOverride(own, kept.revision(), kept.isLasting()));
+            putOverride(key, new KeptOverride(own, kept.revision(), kept.isLasting(), kept.origins()));
         }
         putDrains(key, next);
     }
@@ -118,6 +119,11 @@ final class ServiceData {
     InstanceOverride ownOverride(InstanceKey key) {
         KeptOverride kept = overrides.get(key);
         return kept == null ? null : ReleasedForm.withoutDrains(kept.values());
+    }
+
+    OverrideOrigins origins(InstanceKey key) {
+        KeptOverride kept = overrides.get(key);
+        return kept == null ? OverrideOrigins.OPERATOR : kept.origins();
     }
 
     /** The drains that have marked the override of an instance. */
@@ -150,15 +156,16 @@ final class ServiceData {
 
     private static long digest(InstanceKey key, KeptOverride override) {
         InstanceOverride values = override.values();
-        return StateDigest.of(
-                key.ip(),
-                key.port(),
-                key.cluster(),
-                values.enabled(),
-                values.weight(),
-                values.metadata(),
-                override.revision(),
-                override.isLasting());
+        return StateDigest.ofOrigins(key, override.origins())
+                + StateDigest.of(
+                        key.ip(),
+                        key.port(),
+                        key.cluster(),
+                        values.enabled(),
+                        values.weight(),
+                        values.metadata(),
+                        override.revision(),
+                        override.isLasting());
     }
 
     /** See {@link DurableState#digest}. */

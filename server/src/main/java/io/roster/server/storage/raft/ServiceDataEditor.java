@@ -10,6 +10,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.outcome.RegistryException;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -169,15 +171,26 @@ final class ServiceDataEditor implements DurablePart {
     @Override
     public void setOverrides(Map<InstanceKey, InstanceOverride> overrides, SetOverride.Condition condition) {
         overrides.forEach((key, values) -> {
-            KeptOverride next = new KeptOverride(values, 0, false);
+            KeptOverride next = new KeptOverride(values, 0, false, origins(key));
             KeptOverride former = data.overrides.getOrDefault(key, next);
             if (condition != SetOverride.Condition.INSTANCE_REGISTERED || former.isLasting()) {
                 boolean isLasting = former.isLasting() || condition == SetOverride.Condition.LASTING;
-                next = new KeptOverride(values, after(former.revision()), isLasting);
+                next = new KeptOverride(values, after(former.revision()), isLasting, former.origins());
             }
             touch(key);
             data.putOverride(key, next);
         });
+    }
+
+    @Override
+    public OverrideOrigins origins(InstanceKey key) {
+        return data.origins(key);
+    }
+
+    @Override
+    public void setOrigins(InstanceKey key, OverrideOrigins origins) {
+        KeptOverride kept = Objects.requireNonNull(data.overrides.get(key));
+        data.putOverride(key, new KeptOverride(kept.values(), kept.revision(), kept.isLasting(), origins));
     }
 
     /** The next revision. The log of a restored backup begins again at index 1. */

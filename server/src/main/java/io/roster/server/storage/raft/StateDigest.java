@@ -5,7 +5,9 @@ package io.roster.server.storage.raft;
 import io.roster.server.config.ConfigState;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.security.authentication.Accounts;
 import java.util.Collection;
@@ -24,7 +26,7 @@ final class StateDigest {
     /**
      * The digest of some values.
      *
-     * @param values texts, numbers, booleans, maps of texts and null: the JDK specifies their hash codes
+     * @param values texts, numbers, booleans, sets and maps of texts and null: the JDK specifies their hash codes
      */
     static long of(@Nullable Object... values) {
         return Digest.mix(Objects.hash(values));
@@ -70,6 +72,18 @@ final class StateDigest {
                     drain.keepsListed());
         }
         return digest;
+    }
+
+    static long ofOrigins(InstanceKey key, OverrideOrigins origins) {
+        return origins.equals(OverrideOrigins.OPERATOR)
+                ? 0
+                : of(
+                        key.ip(),
+                        key.port(),
+                        key.cluster(),
+                        origins.written(),
+                        origins.copied(),
+                        origins.isDisabledInSource());
     }
 
     static long ofPolicy(TrafficPolicy policy) {

@@ -29,6 +29,7 @@ import io.roster.server.core.command.DurableCommand.SetHealth;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -41,6 +42,7 @@ import io.roster.server.security.authentication.UserRole;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.format.NewerVersionException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every durable command is the same after it was written and read. */
@@ -84,6 +87,14 @@ class CommandMapperTest {
                     SERVICE, Map.of("a", "b"), Map.of("type", "label"), 0.3, DeclareService.Condition.EXISTING, 7L),
             new RemoveService(SERVICE, null));
 
+    private static final DurableCommand<?> SWAP =
+            new DurableCommand.SwapOverride(SERVICE, KEY, AttributedOverride.NONE, AttributedOverride.NONE);
+
+    @Test
+    void aSwapOfAnOverrideNeedsVersion5() {
+        assertThat(FormatVersions.KNOWN.of(CommandMapper.stored(SWAP))).isEqualTo(5);
+    }
+
     @Test
     void everyCommandIsReadAsItWasWritten() throws IOException {
         for (DurableCommand<?> command : COMMANDS) {
@@ -95,7 +106,9 @@ class CommandMapperTest {
 
     @Test
     void noKindOfCommandIsMissingHere() {
-        assertThat(COMMANDS.stream().map(Object::getClass).collect(Collectors.toSet()))
+        assertThat(Stream.concat(COMMANDS.stream(), Stream.of(SWAP))
+                        .map(Object::getClass)
+                        .collect(Collectors.toSet()))
                 .containsExactlyInAnyOrderElementsOf(Arrays.asList(DurableCommand.class.getPermittedSubclasses()));
     }
 
