@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Requests for one instance: registration by its application, and overrides by operators. Thread: any. */
+/** Requests for one instance: registration by its application, and its overrides. Thread: any. */
 final class InstanceCalls {
 
     private final Registry registry;
@@ -56,6 +56,7 @@ final class InstanceCalls {
     private final InstanceKinds kinds;
     private final InstanceSearch search;
     private final WrittenBackValues writtenBack;
+    private final WriterUpdates writers;
 
     InstanceCalls(
             Registry registry,
@@ -76,6 +77,7 @@ final class InstanceCalls {
         this.kinds = kinds;
         this.search = search;
         this.writtenBack = writtenBack;
+        this.writers = new WriterUpdates(registry, commands, writtenBack.drains());
     }
 
     void register(Exchange exchange, ServiceName service) {
@@ -208,8 +210,7 @@ final class InstanceCalls {
                 claims -> {
                     ClaimView found = InstanceSearch.find(claims, key, hasCluster);
                     InstanceKey listed = found == null ? key : found.effective().key();
-                    InstanceOverride meant = writtenBack.meant(exchange, service, listed, found, given);
-                    override(exchange, new SetOverride(service, listed, meant, SetOverride.Condition.ALWAYS));
+                    override(exchange, new SetOverride(service, listed, given, SetOverride.Condition.ALWAYS), found);
                 });
     }
 
@@ -223,12 +224,17 @@ final class InstanceCalls {
                 reader.metadata(parameters));
         search.find(exchange, service, found -> {
             InstanceKey key = found.effective().key();
-            InstanceOverride meant = writtenBack.meant(exchange, service, key, found, patch);
-            override(exchange, new SetOverride(service, key, meant, SetOverride.Condition.INSTANCE_REGISTERED));
+            override(exchange, new SetOverride(service, key, patch, SetOverride.Condition.INSTANCE_REGISTERED), found);
         });
     }
 
-    private void override(Exchange exchange, SetOverride command) {
+    private void override(Exchange exchange, SetOverride given, @Nullable ClaimView found) {
+        if (writers.isWriter(exchange, given.service())) {
+            writers.update(exchange, given, found);
+            return;
+        }
+        InstanceOverride meant = writtenBack.meant(exchange, given.service(), given.key(), found, given.patch());
+        SetOverride command = new SetOverride(given.service(), given.key(), meant, given.condition());
         NacosError absent = InstanceSearch.notRegistered(command.service(), command.key(), true);
         NacosCalls.execute(
                 commands, exchange, command, Map.of(RegistryException.Code.NOT_FOUND, () -> exchange.fail(absent)));
