@@ -71,6 +71,7 @@ export default {
   REJECTED_HERE: 'Roster 拒绝此项：{0}',
   REJECTED_THERE: '源注册中心拒绝此项：{0}',
   MAY_RETURN_TO_SOURCE: '其客户端仍可能回到源注册中心',
+  OVERRIDE_NOT_COPIED: '{0} 的覆盖设置或摘流未同时保存在两个注册中心：{1}',
   COPY_CHANGED_HERE: '运维人员修改了它在 Roster 中的副本',
   COPY_CHANGED_THERE: '运维人员可能修改了它在源注册中心的副本',
   CHECKED_ON_BOTH_SIDES: '它是持久实例，两个注册中心各自检查其健康状态',

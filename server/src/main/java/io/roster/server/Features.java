@@ -221,6 +221,7 @@ final class Features {
                         MoveGrpc.getServiceDescriptor()),
                 base.node().registry(),
                 commands,
+                data.commands().drains(),
                 base.node().clients(),
                 base.node().startupGrace(),
                 parts.configs.store,

@@ -47,6 +47,7 @@ import io.roster.server.migration.writelog.SourceWrites;
 import io.roster.server.migration.writelog.WriteLog;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
+import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.storage.raft.Namespaces;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.worker.Lane;
@@ -92,6 +93,7 @@ public final class Migration implements Feature {
             UnaryMethods methods,
             Registry registry,
             CommandExecutor executor,
+            DurableDrains drains,
             ClientManager clients,
             StartupGrace startupGrace,
             ConfigStore configs,
@@ -105,7 +107,7 @@ public final class Migration implements Feature {
             @Nullable Path directory,
             Supplier<InetSocketAddress> mainPort) {
         this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
-        LocalServices localServices = new LocalServices(registry, executor, journal, access.audit());
+        LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains);
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
         LocalNamespaces localNamespaces = new LocalNamespaces(namespaces, registry, configs, journal, access.audit());
         LocalClients localClients = new LocalClients(clients, startupGrace, redirector);

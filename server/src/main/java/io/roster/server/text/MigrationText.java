@@ -78,6 +78,7 @@ public enum MigrationText implements Template {
     REJECTED_HERE("Roster rejects it: {0}"),
     REJECTED_THERE("the source rejects it: {0}"),
     MAY_RETURN_TO_SOURCE("its client may still return to the source"),
+    OVERRIDE_NOT_COPIED("the override or drain of {0} is not stored in both registries: {1}"),
     COPY_CHANGED_HERE("an operator has changed its replica in Roster"),
     COPY_CHANGED_THERE("an operator may have changed its replica in the source"),
     CHECKED_ON_BOTH_SIDES("it is persistent, and each registry checks its health separately"),

@@ -18,10 +18,14 @@ public final class MigrationMarks {
     /** With the value true, consumers see the instance only while its service has no other healthy one. */
     public static final String RESERVE = "roster.reserve";
 
-    /** A copy in another registry outlives a cut of ten minutes. */
-    private static final String TIMEOUT_MS = "900000";
+    /** In the source, it names the fields of an instance that an override or a drain in Roster has set. */
+    public static final String OVERRIDE = "roster.override";
 
-    private static final Set<String> ADDED = Set.of(MARK, RESERVE, Limits.BEAT_TIMEOUT, Limits.DELETE_TIMEOUT);
+    /** A copy in another registry outlives a cut of ten minutes. */
+    private static final long TIMEOUT_MS = 900_000;
+
+    /** The keys that a replica has in addition to those of its original. */
+    public static final Set<String> ADDED = Set.of(MARK, RESERVE, Limits.BEAT_TIMEOUT, Limits.DELETE_TIMEOUT);
 
     private MigrationMarks() {}
 
@@ -49,18 +53,25 @@ public final class MigrationMarks {
         return new Instance(original.key(), original.weight(), original.isEnabled(), original.isHealthy(), metadata);
     }
 
-    /** The same copy for a registry in which it needs heartbeats. */
-    public static Instance withLongLease(Instance copy) {
+    /** The same copy for a registry in which it needs heartbeats, with a lease that is longer by {@code extraMs}. */
+    public static Instance withLongLease(Instance copy, long extraMs) {
         Map<String, String> metadata = new HashMap<>(copy.metadata());
-        metadata.put(Limits.BEAT_TIMEOUT, TIMEOUT_MS);
-        metadata.put(Limits.DELETE_TIMEOUT, TIMEOUT_MS);
+        metadata.put(Limits.BEAT_TIMEOUT, Long.toString(TIMEOUT_MS));
+        metadata.put(Limits.DELETE_TIMEOUT, Long.toString(TIMEOUT_MS + extraMs));
         return copy.withMetadata(metadata);
+    }
+
+    /** An instance of the source without the key {@link #OVERRIDE}. */
+    public static Instance withoutOverrideMark(Instance instance) {
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        return metadata.remove(OVERRIDE) == null ? instance : instance.withMetadata(metadata);
     }
 
     /** What an instance has in common with its copies. */
     public static Instance plain(Instance instance) {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         metadata.keySet().removeAll(ADDED);
+        metadata.remove(OVERRIDE);
         return new Instance(instance.key(), instance.weight(), instance.isEnabled(), instance.isHealthy(), metadata);
     }
 

@@ -7,6 +7,7 @@ import com.google.common.math.IntMath;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.EurekaMetadata;
 import io.roster.server.core.model.Instance;
@@ -15,11 +16,13 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.outcome.Futures;
 import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.audit.AuditLog;
+import io.roster.server.storage.raft.DurableDrains;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +37,15 @@ public final class LocalServices {
     private final CommandExecutor executor;
     private final ChangeJournal journal;
     private final AuditLog audit;
+    private final DurableDrains drains;
 
-    public LocalServices(Registry registry, CommandExecutor executor, ChangeJournal journal, AuditLog audit) {
+    public LocalServices(
+            Registry registry, CommandExecutor executor, ChangeJournal journal, AuditLog audit, DurableDrains drains) {
         this.registry = registry;
         this.executor = executor;
         this.journal = journal;
         this.audit = audit;
+        this.drains = drains;
     }
 
     public <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
@@ -64,12 +70,25 @@ public final class LocalServices {
         return Blocking.await(registry.claims(service));
     }
 
+    /** The override that is stored under a key. */
+    public AttributedOverride override(ServiceName service, InstanceKey key) {
+        return drains.override(service, key);
+    }
+
+    /** The name of an instance that has its override or drains; else its listed key. */
+    public InstanceKey storedKey(Registration claim) {
+        return Stream.concat(Stream.of(claim.instance().key()), claim.otherKeys().stream())
+                .flatMap(key -> registry.instanceNames().controlled(claim.service(), key).stream())
+                .findFirst()
+                .orElse(claim.instance().key());
+    }
+
     /** The instances that clients and operators have registered, with the effect of overrides and health checks. */
     public static Map<InstanceKey, Instance> originals(List<ClaimView> claims) {
         return byKey(claims.stream()
                 .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
-                .map(ClaimView::effective)
-                .filter(each -> !MigrationMarks.isCopy(each)));
+                .filter(claim -> !MigrationMarks.isCopy(claim.registration().instance()))
+                .map(ClaimView::effective));
     }
 
     /** The first instance with each key. */

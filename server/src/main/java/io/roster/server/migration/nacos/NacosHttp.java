@@ -46,6 +46,7 @@ final class NacosHttp {
     private final HostAndPort server;
     private final SourceLoad load;
     private final NacosLogin login;
+    private final PatchRequests patches = new PatchRequests();
 
     /** The major version whose routes it has; 0 until {@link #open} has found it. */
     private volatile int api;
@@ -234,6 +235,9 @@ final class NacosHttp {
         var unused = address.resolve(server);
         load.beforeRequest();
         try {
+            if (method.equals("PATCH")) {
+                return data(patches.send(URI.create(base + path + '?' + form), token), parse("PATCH " + path));
+            }
             HttpURLConnection http = (HttpURLConnection) URI.create(base + path + (hasBody ? "" : '?' + form))
                     .toURL()
                     .openConnection(Proxy.NO_PROXY);

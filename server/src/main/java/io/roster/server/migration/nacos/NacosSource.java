@@ -18,6 +18,7 @@ import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ClientReader.Remote;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Version;
+import io.roster.server.migration.source.OverrideEdit;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceAddress;
 import io.roster.server.migration.source.SourceLoad;
@@ -52,6 +53,7 @@ public final class NacosSource extends NacosRequests {
     private final SourceLoad load;
     private final Listener listener;
     private final String version;
+    private final boolean isStandalone;
     private final NacosConfigs configs;
     private final NacosNamespaces finder;
     private final NacosClients clients;
@@ -75,7 +77,9 @@ public final class NacosSource extends NacosRequests {
         this.address = address;
         this.load = load;
         this.listener = listener;
-        this.version = text(http.open(), "version");
+        JsonNode state = http.open();
+        this.version = text(state, "version");
+        this.isStandalone = text(state, "startup_mode", "standalone_mode").equals("standalone");
         this.configs = new NacosConfigs(http, this::link, listener);
         this.finder = new NacosNamespaces(http, namespaces);
         this.clients = new NacosClients(this, configs, finder, workers);
@@ -96,6 +100,16 @@ public final class NacosSource extends NacosRequests {
     @Override
     public String product() {
         return (http.isNacos() ? "Nacos " : "Nacos API " + http.api() + " of ") + version;
+    }
+
+    @Override
+    public boolean keepsOverrides() {
+        return !version.startsWith("1.");
+    }
+
+    @Override
+    public boolean isStandalone() {
+        return isStandalone;
     }
 
     private synchronized NacosLink link(String namespace) throws IOException {
@@ -278,6 +292,11 @@ public final class NacosSource extends NacosRequests {
     @Override
     public void override(ServiceName service, Instance instance) throws IOException {
         clients.override(service, instance);
+    }
+
+    @Override
+    public void edit(ServiceName service, Instance shown, OverrideEdit edit) throws IOException {
+        new NacosOverrides(http).edit(service, shown.key(), edit);
     }
 
     @Override

@@ -50,6 +50,7 @@ import io.roster.server.core.model.Zones;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Version;
+import io.roster.server.migration.source.OverrideEdit;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceAddress;
 import io.roster.server.migration.source.SourceLoad;
@@ -362,9 +363,14 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
         configs.write(key, gray, version, replaced);
     }
 
-    /** Only a cut-over sets overrides, and this kind of source has none. */
+    /** The overrides of ephemeral instances are synchronized only with Nacos. */
     @Override
     public void override(ServiceName service, Instance instance) {}
+
+    @Override
+    public void edit(ServiceName service, Instance shown, OverrideEdit edit) {
+        throw RegistryException.precondition("overrides are not written to another Roster");
+    }
 
     @Override
     public void redirect(Remote client, String server) {

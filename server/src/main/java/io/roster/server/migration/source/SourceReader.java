@@ -70,6 +70,16 @@ public interface SourceReader extends AutoCloseable {
         return null;
     }
 
+    /** Whether an override outlasts a new registration of its instance. Nacos 1 changes the registration itself. */
+    default boolean keepsOverrides() {
+        return true;
+    }
+
+    /** Whether it is known to have only one server, so that each request sees the one before it. */
+    default boolean isStandalone() {
+        return false;
+    }
+
     /** Null if it has no configurations. */
     @Nullable
     ConfigReader configs();

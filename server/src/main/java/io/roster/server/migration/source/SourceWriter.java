@@ -37,6 +37,9 @@ public interface SourceWriter {
     /** Sets the weight and metadata of an instance as an operator would, and whether it is enabled. */
     void override(ServiceName service, Instance instance) throws IOException;
 
+    /** Changes a part of the override of an ephemeral instance, which the source shows with these values now. */
+    void edit(ServiceName service, Instance shown, OverrideEdit edit) throws IOException;
+
     /**
      * Publishes a version of a configuration or, with null, removes it.
      *

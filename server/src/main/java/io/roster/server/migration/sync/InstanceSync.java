@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
-import com.google.common.collect.Sets;
 import io.roster.server.client.Client;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.model.Instance;
@@ -24,17 +23,12 @@ import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Synchronizes the ephemeral instances of one service, and compares the lists that both sides give their clients. */
@@ -47,6 +41,8 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     private final LocalServices localServices;
 
     private final SourceReplicas remote;
+    private final OverrideSync overrides;
+    private final DisabledInstances disabled;
 
     /** Its settings and persistent instances. */
     final ServiceSync durable;
@@ -74,7 +70,9 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         this.registry = registry;
         this.localServices = localServices;
 
-        this.remote = new SourceReplicas(service, synchronizer.mark());
+        this.remote = new SourceReplicas(service, synchronizer.mark(), synchronizer.syncsOverrides());
+        this.overrides = new OverrideSync(service, localServices, synchronizer, remote);
+        this.disabled = new DisabledInstances(service);
         this.durable = new ServiceSync(synchronizer, service, registry, localServices, journal);
     }
 
@@ -118,6 +116,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     void syncAlone() {
         localServices.check(service);
         List<ClaimView> claims = localServices.claims(service);
+        overrides.copyForArrivals(claims);
         writeHere(claims, update(claims, null));
     }
 
@@ -134,23 +133,39 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
             connection = source;
             wanted(claims).onConnection(synchronizer.connection().connectedMs());
             remote.onConnection();
+            overrides.onConnection();
         }
+        overrides.copyForArrivals(claims);
+        SourceReader.Listing all = synchronizer.syncsOverrides()
+                ? disabled.addTo(now, source.reader(), claims, synchronizer.nowMs(), synchronizer.refreshMs())
+                : now;
         Map<InstanceKey, String> refusals = new HashMap<>();
-        Map<InstanceKey, Instance> theirs = LocalServices.byKey(now.instances().stream()
+        Map<InstanceKey, Instance> theirs = LocalServices.byKey(all.instances().stream()
+                .map(overrides::forReplicaHere)
                 .filter(each -> !MigrationMarks.isCopy(each) && isCopied(each) && isAccepted(each, refusals)));
         WantedReplicas copies = update(claims, theirs);
         if (writeHere(claims, copies)) {
             claims = localServices.claims(service);
         }
+        if (isOwned && synchronizer.mayWrite() && synchronizer.syncsOverrides()) {
+            remote.onList(all, synchronizer.nowMs());
+            if (overrides.sync(source, all, claims)) {
+                claims = localServices.claims(service);
+                copies = update(claims, theirs);
+            }
+            if (overrides.isWaiting()) {
+                again(OverrideSync.EDIT_PAUSE_MS);
+            }
+        }
         Map<InstanceKey, Instance> there = isOwned ? marked(copies.there(), synchronizer.mark()) : Map.of();
         if (isOwned && synchronizer.mayWrite() && !synchronizer.plan().getReadOnly()) {
             long nowMs = synchronizer.nowMs();
-            remote.update(source, now, there, synchronizer.mayRemove(), nowMs);
-            if (remote.isWaiting(nowMs)) {
-                again(WAITING_MS);
-            }
+            remote.update(source, all, there, synchronizer.mayRemove(), nowMs);
             if (remote.renew(source, there, synchronizer.nowMs())) {
                 again(0);
+            }
+            if (remote.isWaiting(nowMs)) {
+                again(WAITING_MS);
             }
         }
         planVersion = version;
@@ -158,17 +173,27 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
             again(WAITING_MS);
         }
         noticeDurableChanges(claims, now, before);
-        if (isOwned ? isGone(claims, now) : ownReplicas(claims).isEmpty()) {
+        if (isOwned ? isGone(claims, all) : ownReplicas(claims).isEmpty()) {
             // In this order: the next item of the service may subscribe at once.
             source.reader().unfollow(service);
             synchronizer.drop(service, this);
         }
-        return isOwned ? differences(claims, now, copies, refusals) : List.of();
+        if (!isOwned) {
+            return List.of();
+        }
+        List<Sentence> found =
+                new ListDifferences(remote, synchronizer.plan().getReadOnly()).of(claims, now, copies, refusals);
+        overrides
+                .refusals()
+                .forEach((key, reason) ->
+                        found.add(MigrationText.OVERRIDE_NOT_COPIED.of(Text.address(key.ip(), key.port()), reason)));
+        return found;
     }
 
     /** Between two sites, persistent instances are a reserve, too. Else {@link ServiceSync} has them. */
     private boolean isCopied(Instance instance) {
-        return instance.isEnabled() && (!instance.isPersistent() || synchronizer.isReserve());
+        return (instance.isEnabled() || synchronizer.syncsOverrides())
+                && (!instance.isPersistent() || synchronizer.isReserve());
     }
 
     private boolean isAccepted(Instance instance, Map<InstanceKey, String> refusals) {
@@ -197,6 +222,13 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         }
         Map<InstanceKey, Instance> ours = LocalServices.originals(claims);
         ours.values().removeIf(each -> !isCopied(each));
+        if (synchronizer.syncsOverrides()
+                && (connection == null || connection.reader().keepsOverrides())) {
+            claims.stream()
+                    .filter(claim -> claim.isNewest() && claim.override() != null)
+                    .forEach(claim -> ours.computeIfPresent(
+                            claim.effective().key(), (key, effective) -> overrides.forReplicaThere(claim)));
+        }
         WantedReplicas copies = wanted(claims);
         copies.update(ours, theirs, synchronizer::bridgedUntilMs, synchronizer.nowMs());
         countHere = copies.countHere();
@@ -282,77 +314,6 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
                 && durable.isGone();
     }
 
-    private List<Sentence> differences(
-            List<ClaimView> claims,
-            SourceReader.Listing now,
-            WantedReplicas copies,
-            Map<InstanceKey, String> refusals) {
-        Map<InstanceKey, Instance> here = LocalServices.byKey(claims.stream()
-                .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
-                .map(ClaimView::effective)
-                .filter(Instance::isEnabled));
-        Map<InstanceKey, Instance> there =
-                LocalServices.byKey(now.instances().stream().sorted(Comparator.comparing(MigrationMarks::isCopy)));
-        List<Sentence> found = new ArrayList<>();
-        for (InstanceKey key : new TreeSet<>(Sets.union(here.keySet(), there.keySet()))) {
-            Sentence difference = difference(here.get(key), there.get(key), now.isProtected());
-            if (difference != null) {
-                boolean isOverridden = claims.stream()
-                        .anyMatch(claim ->
-                                (claim.override() != null || !claim.drains().isEmpty())
-                                        && claim.effective().key().equals(key));
-                Sentence reason;
-                if (refusals.containsKey(key)) {
-                    reason = MigrationText.REJECTED_HERE.of(refusals.get(key));
-                } else if (remote.refusal(key) != null) {
-                    reason = MigrationText.REJECTED_THERE.of(remote.refusal(key));
-                } else if (copies.isMissing(key)) {
-                    reason = MigrationText.MAY_RETURN_TO_SOURCE.of();
-                } else if (isOverridden && copies.here().containsKey(key)) {
-                    reason = MigrationText.COPY_CHANGED_HERE.of();
-                } else {
-                    reason = reason(here.get(key), there.get(key));
-                }
-                found.add(MigrationText.INSTANCE_DIFFERS.of(Text.address(key.ip(), key.port()), difference, reason));
-            }
-        }
-        return found;
-    }
-
-    private Sentence reason(@Nullable Instance here, @Nullable Instance there) {
-        if (there == null
-                && here != null
-                && !MigrationMarks.isCopy(here)
-                && synchronizer.plan().getReadOnly()) {
-            return Source.READ_ONLY;
-        } else if ((here != null && here.isPersistent()) || (there != null && there.isPersistent())) {
-            return MigrationText.CHECKED_ON_BOTH_SIDES.of();
-        } else if (here != null && there != null && !MigrationMarks.isCopy(here) && !MigrationMarks.isCopy(there)) {
-            return MigrationText.ON_BOTH_SIDES.of();
-        } else if (here != null && !MigrationMarks.isCopy(here)) {
-            return MigrationText.COPY_CHANGED_THERE.of();
-        }
-        return Stream.of(here, there).filter(Objects::nonNull).allMatch(MigrationMarks::isCopy)
-                ? MigrationText.COPY_WITHOUT_ORIGINAL.of()
-                : MigrationText.COPY_ON_ITS_WAY.of();
-    }
-
-    private static @Nullable Sentence difference(
-            @Nullable Instance here, @Nullable Instance there, boolean isProtected) {
-        if (here == null || there == null) {
-            return here == null ? MigrationText.LISTED_ONLY_THERE.of() : MigrationText.LISTED_ONLY_HERE.of();
-        } else if (here.isHealthy() != there.isHealthy() && !isProtected) {
-            return here.isHealthy() ? MigrationText.HEALTHY_ONLY_HERE.of() : MigrationText.HEALTHY_ONLY_THERE.of();
-        } else if (here.weight() != there.weight()) {
-            return MigrationText.WEIGHTS_DIFFER.of(here.weight(), there.weight());
-        }
-        return MigrationMarks.plain(here)
-                        .metadata()
-                        .equals(MigrationMarks.plain(there).metadata())
-                ? null
-                : MigrationText.METADATA_DIFFERS.of();
-    }
-
     /** Ends it; its replicas stay. Only for the running step. Completes when the service's durable data is compared no more. */
     CompletableFuture<?> stop() {
         end();
@@ -364,7 +325,15 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
 
     /** Removes its replicas from the source, after it has stopped. */
     void removeReplicas(Source source) throws IOException {
-        remote.update(source, source.reader().follow(service), Map.of(), true, synchronizer.nowMs());
+        long nowMs = synchronizer.nowMs();
+        SourceReader.Listing all =
+                disabled.addTo(source.reader().follow(service), source.reader(), List.of(), nowMs, PERIOD_MS);
+        remote.update(source, all, Map.of(), true, nowMs);
+    }
+
+    /** Completes the edits of overrides that it has begun. */
+    CompletableFuture<?> flush(Source source) {
+        return runInTurn(() -> overrides.flush(source));
     }
 
     long planVersion() {

@@ -10,6 +10,7 @@ import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.plan.SyncedDigests;
+import io.roster.server.migration.source.OverrideEdit;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceReader;
 import io.roster.server.outcome.RegistryException;
@@ -27,6 +28,12 @@ public final class SourceReplicas {
     /** Nacos 2 and 3 remove an address that has been silent for three minutes, whatever its instances ask for. */
     private static final long RENEW_MS = 45_000;
 
+    /** With the time until the next comparison, this stays below the minute after which Nacos drops an override. */
+    private static final long RENEW_OVERRIDDEN_MS = 30_000;
+
+    /** See {@link #remove}. */
+    private static final String REMOVAL_CLUSTER = "roster-removed";
+
     /** Then the changes of the service have their turn. */
     private static final int RENEWED_AT_ONCE = 20;
 
@@ -35,6 +42,13 @@ public final class SourceReplicas {
 
     private final ServiceName service;
     private final String origin;
+    private final boolean syncsOverrides;
+    private final OverriddenReplicas overridden = new OverriddenReplicas();
+
+    /** The replicas in the latest list of the source, and its other instances. */
+    private Map<InstanceKey, Instance> listed = Map.of();
+
+    private Set<InstanceKey> originals = Set.of();
 
     /** The writes that the list of the source does not show yet. */
     private final Map<InstanceKey, Written> written = new HashMap<>();
@@ -56,15 +70,43 @@ public final class SourceReplicas {
             @Nullable String refusal) {}
 
     /** @param origin the mark of the replicas */
-    SourceReplicas(ServiceName service, String origin) {
+    SourceReplicas(ServiceName service, String origin, boolean syncsOverrides) {
         this.service = service;
         this.origin = origin;
+        this.syncsOverrides = syncsOverrides;
     }
 
     /** The source may have lost everything. */
     void onConnection() {
         written.replaceAll((key, write) -> new Written(
                 write.copy(), write.isRemoval(), write.atMs() - SyncedDigests.SHOWN_WITHIN_MS, write.refusal()));
+    }
+
+    /** Takes the latest list of the source. */
+    void onList(SourceReader.Listing listing, long nowMs) {
+        listed = LocalServices.byKey(listing.instances().stream()
+                .filter(MigrationMarks::isCopy)
+                .sorted(Comparator.comparing(copy -> !MigrationMarks.isFrom(copy, origin))));
+        originals = listing.instances().stream()
+                .filter(each -> !MigrationMarks.isCopy(each))
+                .map(Instance::key)
+                .collect(Collectors.toSet());
+        listed.forEach((key, shown) -> {
+            if (syncsOverrides && overridden.onListed(shown, originals.contains(key), nowMs)) {
+                renewalsMs.put(key, nowMs);
+            }
+        });
+    }
+
+    /** See {@link OverriddenReplicas#settled}. */
+    @Nullable
+    Instance settled(InstanceKey key) {
+        return overridden.settled(key);
+    }
+
+    /** Whether two instances are equal, apart from their health and the marks of a migration. */
+    static boolean hasSameValues(Instance one, Instance other) {
+        return MigrationMarks.plain(one).equals(MigrationMarks.plain(other).withHealthy(one.isHealthy()));
     }
 
     /**
@@ -79,18 +121,12 @@ public final class SourceReplicas {
             boolean mayRemove,
             long nowMs)
             throws IOException {
-        Map<InstanceKey, Instance> listed = LocalServices.byKey(listing.instances().stream()
-                .filter(MigrationMarks::isCopy)
-                .sorted(Comparator.comparing(copy -> !MigrationMarks.isFrom(copy, origin))));
-        Set<InstanceKey> originals = listing.instances().stream()
-                .filter(each -> !MigrationMarks.isCopy(each))
-                .map(Instance::key)
-                .collect(Collectors.toSet());
+        onList(listing, nowMs);
         written.entrySet()
                 .removeIf(write -> write.getValue().isRemoval()
                         ? !listed.containsKey(write.getKey())
                                 && nowMs - write.getValue().atMs() >= SyncedDigests.SHOWN_WITHIN_MS
-                        : isSame(listed.get(write.getKey()), write.getValue().copy(), listing));
+                        : isSame(listed.get(write.getKey()), write.getValue().copy(), listing, source));
         doubledMs.keySet().retainAll(Sets.intersection(listed.keySet(), originals));
         Sets.intersection(listed.keySet(), originals).forEach(key -> doubledMs.putIfAbsent(key, nowMs));
         // Removals come first: Nacos has one place for an address, whatever its cluster.
@@ -106,10 +142,18 @@ public final class SourceReplicas {
         }
         for (Instance copy : wanted.values()) {
             Instance present = present(copy.key(), listed.get(copy.key()), nowMs);
-            if (present == null || !isSame(present, copy, listing)) {
+            Instance shown = listed.get(copy.key());
+            if (present == null || !isSame(present, copy, listing, source)) {
                 write(source, copy, false, nowMs);
+            } else if (shown != null && refusal(copy.key()) == null) {
+                overridden.adopt(shown, nowMs);
+                if (overridden.hasOtherLease(shown) && overridden.isOverdue(copy.key(), nowMs)) {
+                    renewalsMs.put(copy.key(), nowMs);
+                    removeMarks(source, shown);
+                }
             }
         }
+        overridden.retain(wanted.keySet());
         renewalsMs.keySet().retainAll(wanted.keySet());
         listed.values().stream()
                 .filter(copy -> wanted.containsKey(copy.key()) && MigrationMarks.isFrom(copy, origin))
@@ -123,7 +167,8 @@ public final class SourceReplicas {
 
     /** Whether time alone will change what {@link #update} does. */
     boolean isWaiting(long nowMs) {
-        return doubledMs.keySet().stream().anyMatch(key -> isKept(key, nowMs));
+        return doubledMs.keySet().stream().anyMatch(key -> isKept(key, nowMs))
+                || listed.values().stream().anyMatch(overridden::hasOtherLease);
     }
 
     /** The replica that the source has: its list follows a write only after a moment. */
@@ -135,26 +180,71 @@ public final class SourceReplicas {
         return write.isRemoval() ? null : write.copy();
     }
 
-    private static boolean isSame(@Nullable Instance present, Instance copy, SourceReader.Listing listing) {
-        return present != null
-                && MigrationMarks.plain(present)
-                        .equals(MigrationMarks.plain(
-                                listing.isProtected() && present.isHealthy() ? copy.withHealthy(true) : copy));
+    /** Whether a replica needs no new registration. That would not change what an override shows. */
+    private boolean isSame(@Nullable Instance present, Instance copy, SourceReader.Listing listing, Source source) {
+        if (present == null
+                || (present.isHealthy() != copy.isHealthy() && !(listing.isProtected() && present.isHealthy()))) {
+            return false;
+        }
+        boolean isKnown = overridden.knows(copy.key()) && refusal(copy.key()) == null;
+        return syncsOverrides && isKnown && source.reader().keepsOverrides()
+                ? overridden.isRegistered(copy)
+                : hasSameValues(present, copy);
     }
 
     private void write(Source source, Instance copy, boolean isRemoval, long nowMs) throws IOException {
         String refusal = null;
         try {
             if (isRemoval) {
-                source.writer().deregister(service, copy);
+                remove(source, copy);
             } else {
-                source.writer().register(service, MigrationMarks.withLongLease(copy));
-                renewalsMs.put(copy.key(), nowMs + RENEW_MS);
+                boolean isOverridden = overridden.isOverridden(copy.key());
+                Instance leased =
+                        MigrationMarks.withLongLease(copy, isOverridden ? 1 + Math.floorMod(nowMs, 99_991) : 0);
+                source.writer().register(service, leased);
+                overridden.onRegistered(
+                        leased, listed.containsKey(copy.key()) || written.containsKey(copy.key()), nowMs);
+                renewalsMs.put(copy.key(), nowMs + (isOverridden ? RENEW_OVERRIDDEN_MS : RENEW_MS));
             }
         } catch (RegistryException refused) {
             refusal = refused.text();
         }
         written.put(copy.key(), new Written(copy, isRemoval, nowMs, refusal));
+    }
+
+    /**
+     * A deregistration beside the original would make Nacos drop the original's override. Overrides belong to an address
+     * and a cluster, so the replica first moves to another cluster.
+     */
+    private void remove(Source source, Instance copy) throws IOException {
+        InstanceKey key = copy.key();
+        Instance removed = copy;
+        if (syncsOverrides && originals.contains(key)) {
+            removed = new Instance(
+                    new InstanceKey(key.ip(), key.port(), REMOVAL_CLUSTER),
+                    0,
+                    false,
+                    false,
+                    Map.of(MigrationMarks.MARK, origin));
+            source.writer().register(service, removed);
+        }
+        source.writer().deregister(service, removed);
+        Written earlier = written.get(key);
+        if (syncsOverrides
+                && earlier != null
+                && earlier.isRemoval()
+                && earlier.refusal() == null
+                && !originals.contains(key)) {
+            // It has outlived a deregistration, so it is an original.
+            removeMarks(source, copy);
+        }
+    }
+
+    /** Nacos's console saves all metadata in the override. With the marks there, the original would look like a replica. */
+    private void removeMarks(Source source, Instance shown) throws IOException {
+        if (source.reader().keepsOverrides()) {
+            source.writer().edit(service, shown, new OverrideEdit.RemoveMetadata(MigrationMarks.ADDED));
+        }
     }
 
     /** Sends some of the heartbeats that are due. Returns whether there are more. */
@@ -165,7 +255,9 @@ public final class SourceReplicas {
         for (Instance copy : Iterables.limit(due, RENEWED_AT_ONCE)) {
             renewalsMs.put(copy.key(), nowMs + RENEW_MS);
             // A heartbeat would make it healthy.
-            if (!copy.isHealthy() || !source.writer().renew(service, copy.key())) {
+            if (!copy.isHealthy()
+                    || overridden.isOverridden(copy.key())
+                    || !source.writer().renew(service, copy.key())) {
                 write(source, copy, false, nowMs);
             }
         }

@@ -265,7 +265,10 @@ public final class Synchronizer implements SourceReader.Listener {
         switch (subject.getKind()) {
             case KIND_CONFIG -> onConfig(ChangeSubjects.config(subject));
             case KIND_SERVICE ->
-                Stream.ofNullable(add(ChangeSubjects.service(subject))).forEach(item -> item.durable.request());
+                Stream.ofNullable(add(ChangeSubjects.service(subject))).forEach(item -> {
+                    item.request();
+                    item.durable.request();
+                });
             default -> namespaces.request();
         }
     }
@@ -439,9 +442,13 @@ public final class Synchronizer implements SourceReader.Listener {
         isClosed = true;
         timers.close();
         // Running comparisons are not interrupted, and those that wait return at once.
-        urgent.finish(0);
-        other.finish(0);
         Source source = source();
+        if (source != null) {
+            services.values()
+                    .forEach(item -> urgent.offer(() -> item.flush(source).join()));
+        }
+        urgent.finish(CLOSE_MS);
+        other.finish(0);
         if (isFinished) {
             List<CompletableFuture<?>> stopping = new ArrayList<>();
             services.values()
@@ -532,6 +539,11 @@ public final class Synchronizer implements SourceReader.Listener {
 
     boolean isReserve() {
         return plan.getOptions().getReserve();
+    }
+
+    /** Two sites keep their own overrides of ephemeral instances, because no client switches between them. */
+    boolean syncsOverrides() {
+        return !isReserve() && origin.startsWith("nacos:");
     }
 
     boolean prefersOurs() {

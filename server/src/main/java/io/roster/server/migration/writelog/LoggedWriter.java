@@ -17,6 +17,7 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.migration.source.ClientReader.Remote;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Version;
+import io.roster.server.migration.source.OverrideEdit;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceReader;
 import io.roster.server.migration.source.SourceWriter;
@@ -144,6 +145,20 @@ public final class LoggedWriter implements SourceWriter {
                     SourceValueRef.of(Kind.KIND_OVERRIDE, service, instance.key()),
                     SourceValues.of(MigrationMarks.plain(instance)),
                     write);
+        }
+    }
+
+    @Override
+    public void edit(ServiceName service, Instance shown, OverrideEdit edit) throws IOException {
+        SourceValue before = SourceValues.of(MigrationMarks.plain(shown));
+        SourceValue after = SourceValues.of(MigrationMarks.plain(edit.applyTo(shown)));
+        if (before.equals(after)) {
+            log.info("updating the override in {}: {}", address, ephemeral(service, shown.key()));
+            writer.edit(service, shown, edit);
+        } else {
+            long number = record(SourceValueRef.of(Kind.KIND_OVERRIDE, service, shown.key()), before, after);
+            writer.edit(service, shown, edit);
+            writes.confirm(number);
         }
     }
 

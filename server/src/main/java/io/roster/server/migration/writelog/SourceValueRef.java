@@ -217,9 +217,9 @@ record SourceValueRef(WriteTarget name) {
         return new ConfigKey(name.getNamespace(), name.getGroup(), name.getName());
     }
 
-    /** Whether a drain or an override on this side changes a persistent instance with this value. */
+    /** Whether a drain or an override on this side changes an instance with this value. */
     boolean isOverridden(LocalServices localServices, SourceValue value) {
-        if (name.getKind() != Kind.KIND_INSTANCE) {
+        if (name.getKind() != Kind.KIND_INSTANCE && name.getKind() != Kind.KIND_OVERRIDE) {
             return false;
         }
         Instance plain = SourceValues.instance(key(), value);

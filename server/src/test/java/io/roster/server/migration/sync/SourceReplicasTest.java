@@ -27,7 +27,7 @@ class SourceReplicasTest {
     private final List<String> calls = new ArrayList<>();
     private final Source source = new Source(recording(SourceReader.class), recording(SourceWriter.class));
     private final SourceReplicas copies =
-            new SourceReplicas(new ServiceName("public", "DEFAULT_GROUP", "orders"), "mirror");
+            new SourceReplicas(new ServiceName("public", "DEFAULT_GROUP", "orders"), "mirror", false);
 
     private <T> T recording(Class<T> type) {
         return Reflection.newProxy(type, (self, method, arguments) -> calls.add(method.getName()));

@@ -76,7 +76,7 @@ class LoggedWriterTest {
     void anOverrideIsRecordedAndCanBeRestored() throws IOException {
         ServiceName service = new ServiceName("public", "g", "orders");
         Instance replica =
-                MigrationMarks.withLongLease(Instance.of("127.0.0.9", 1).withWeight(2));
+                MigrationMarks.withLongLease(Instance.of("127.0.0.9", 1).withWeight(2), 0);
         source.writer().register(service, replica);
         source.writer().override(service, replica.withWeight(5));
 

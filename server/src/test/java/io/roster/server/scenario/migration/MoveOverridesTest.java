@@ -52,7 +52,7 @@ class MoveOverridesTest extends Sites {
         there.register("db", 4);
 
         awaitWeights(here, 2.0, 3.0, 4.0);
-        awaitWeights(there, 2.0, 3.0, 1.0);
+        awaitWeights(there, 2.0, 3.0, 4.0);
         assertThat(there.list("db").get(1).getMetadataMap()).containsEntry("rack", "a");
     }
 

@@ -29,7 +29,6 @@ import io.roster.proto.v1.Namespace;
 import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.proto.v1.SetNamespaceRequest;
-import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.proto.v1.SourceNamespace;
@@ -301,18 +300,9 @@ class MoveTest extends Sites {
                 .anyMatch(each -> each.endsWith("flags: the source does not support gray version half"));
         here.move().startMove(StartMoveRequest.getDefaultInstance());
         here.awaitPorts("billing", 1);
-        here.operator()
-                .setOverride(SetOverrideRequest.newBuilder()
-                        .setService(service("billing"))
-                        .setInstance(key(1))
-                        .setWeight(5)
-                        .build());
 
         eventually(() -> assertThat(texts(here.status().getDifferencesList()))
-                .hasSize(4)
-                .anyMatch(each ->
-                        each.endsWith("billing: 127.0.0.9:1 has the weight 5.0 in Roster and 1.0 in the source; an"
-                                + " operator has changed its replica in Roster"))
+                .hasSize(3)
                 .anyMatch(each -> each.contains(
                         "orders: 127.0.0.9:1 is listed only in the source; Roster rejects it: metadata")));
         assertThat(here.status().hasEqualMs()).isFalse();
