@@ -211,7 +211,7 @@ final class OverrideSync {
         Instance replica = null;
         if (MigrationMarks.isCopy(shown)) {
             replica = replicas.settled(key);
-            if (!isHere || replica == null || !instance.equals(registeredBefore.get(key))) {
+            if (!isHere || replica == null || !Objects.equals(instance, registeredBefore.get(key))) {
                 // The source may still show an earlier registration.
                 isWaiting |= isHere && !synchronizer.plan().getReadOnly();
                 return;

@@ -187,7 +187,7 @@ public final class SourceReplicas {
             return false;
         }
         boolean isKnown = overridden.knows(copy.key()) && refusal(copy.key()) == null;
-        return syncsOverrides && isKnown && source.reader().keepsOverrides()
+        return (syncsOverrides && isKnown && source.reader().keepsOverrides())
                 ? overridden.isRegistered(copy)
                 : hasSameValues(present, copy);
     }

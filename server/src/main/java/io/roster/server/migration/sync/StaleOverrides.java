@@ -6,9 +6,11 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.OverrideFields;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.journal.SubjectData;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +88,7 @@ final class StaleOverrides {
         PendingChange change = view.changes().get(SubjectData.overridePart(key));
         boolean isCurrent = current.contains(key)
                 || (change != null && ValueMerge.isInitial(change))
-                || (losses == 0 && !view.data().instances().containsKey(key));
+                || (losses == 0 && (!view.data().instances().containsKey(key) || stopsTraffic(override)));
         if (override != null && !isCurrent) {
             InstanceOverride rest = retain(override, copy, change == null ? List.of() : change.getFieldsList());
             if (!rest.applyTo(copy).equals(override.applyTo(copy))) {
@@ -101,6 +104,24 @@ final class StaleOverrides {
             }
         }
         current.add(key);
+        if (!copy.isEnabled()) {
+            stopEnabling(key);
+        }
+    }
+
+    /** A restart without data loss must not return an instance to traffic. */
+    private static boolean stopsTraffic(@Nullable InstanceOverride override) {
+        return override != null && (Boolean.FALSE.equals(override.enabled()) || Objects.equals(override.weight(), 0.0));
+    }
+
+    /** An override that enables an instance is older than the source's change that disables it. */
+    private void stopEnabling(InstanceKey key) {
+        AttributedOverride stored = localServices.override(service, key);
+        if (Boolean.TRUE.equals(stored.values().enabled())) {
+            OverrideDraft draft = new OverrideDraft(stored);
+            draft.removeOwn(OverrideFields.ENABLED);
+            localServices.copy(new DurableCommand.SwapOverride(service, key, stored, draft.result()));
+        }
     }
 
     /** The values that hide nothing, or whose change is recorded. */

@@ -143,6 +143,40 @@ class MoveOverridesTest extends Sites {
     }
 
     @Test
+    void anEarlierOverrideDoesNotEnableWhatTheSourceDisables() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.register("db", persistent(1));
+        here.mirror(Api.NACOS_2.at(there.port()));
+        here.operator().setOverride(override(1).setEnabled(true).build());
+
+        there.operator().setOverride(override(1).setEnabled(false).build());
+
+        here.awaitPorts("db");
+        assertThat(there.ports("db")).isEmpty();
+    }
+
+    @Test
+    void aDrainOutlivesARegistrationInTheSourceDuringARestart() throws IOException {
+        Site there = site("there");
+        there.register("db", persistent(1));
+        try (Site first = site("here")) {
+            first.mirror(Api.NACOS_2.at(there.port()));
+            first.roster("drain", "db", "127.0.0.9:1");
+            there.awaitPorts("db");
+            // Its copy shows that the migration has read the source again.
+            there.register("db", persistent(2));
+            first.awaitPorts("db", 2);
+        }
+        there.register("db", persistent(1).putMetadata("version", "2"));
+
+        Site here = site("here");
+
+        there.awaitPorts("db", 2);
+        assertThat(here.ports("db")).containsExactly(2);
+    }
+
+    @Test
     void aDrainSaysThatItDoesNotWaitForTheSource() throws IOException {
         Site there = site("there");
         Site here = site("here");
