@@ -16,6 +16,7 @@ import io.roster.server.core.state.RegistryShard;
 import io.roster.server.core.state.SuspicionListener;
 import io.roster.server.health.heartbeat.HealthCheckEnableInterceptor;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
+import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ public final class ActiveChecks {
         if (shared == null || !registry.limits().checked().allows(instance.ip())) {
             done.accept(ProbeResult.notRun("this server must not connect to " + instance.ip()));
         } else {
-            shared.probeAtOnce(instance.ip(), check.portOf(instance), check, done);
+            shared.probeAtOnce(instance.ip(), check.portOf(instance), check, Closing.RESET, done);
         }
     }
 

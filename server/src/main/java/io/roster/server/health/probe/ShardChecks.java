@@ -13,6 +13,7 @@ import io.roster.server.core.state.RegistryShard;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
 import io.roster.server.health.probe.OutageDetector.Contact;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
 import java.util.ArrayList;
@@ -269,7 +270,7 @@ final class ShardChecks implements CheckListener {
         CheckedInstance instance = shard.checked(target.service, target.key);
         target.probed = instance == null ? null : instance.claim().client();
         target.isRunning = true;
-        context.probe(target.key.ip(), check.portOf(target.key), check, result -> {
+        context.probe(target.key.ip(), check.portOf(target.key), check, Closing.RESET, result -> {
             context.budget().close();
             loop.run(() -> onResult(target, check, result));
         });

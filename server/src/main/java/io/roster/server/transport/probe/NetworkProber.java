@@ -21,6 +21,7 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.health.probe.Prober;
+import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Host;
 import io.roster.server.transport.netty.NettyEventLoops;
@@ -38,8 +39,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * Connects to instances on the event loops of the server. A connection is reset when it is not needed any more, so that it
- * does not stay in the state TIME_WAIT. Thread: any; does not block.
+ * Connects to instances on the event loops of the server. Thread: any; does not block.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Listeners get the results.
 public final class NetworkProber implements Prober, AutoCloseable {
@@ -54,7 +54,6 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     private final NettyEventLoops loops;
     private final CheckedNetworks networks;
-    private final Bootstrap connections;
 
     private final Lane names;
 
@@ -70,28 +69,27 @@ public final class NetworkProber implements Prober, AutoCloseable {
     public NetworkProber(NettyEventLoops loops, CheckedNetworks networks, Workers workers) {
         this.loops = loops;
         this.networks = networks;
-        this.connections = new Bootstrap().option(ChannelOption.SO_LINGER, 0);
         this.names = workers.open(NAMES);
     }
 
     @Override
-    public void probe(String host, int port, HealthCheck check, Consumer<ProbeResult> done) {
+    public void probe(String host, int port, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
         InetAddress address = Host.address(host);
         // A link-local address needs its zone, which the JDK looks up.
         if (address != null && !(address.isLinkLocalAddress() && host.contains("%"))) {
-            connect(new Probe(new InetSocketAddress(address, port), check, done));
+            connect(new Probe(new InetSocketAddress(address, port), check, closing, done));
             return;
         }
         try {
-            names.execute(() -> resolve(host, port, check, done));
+            names.execute(() -> resolve(host, port, check, closing, done));
         } catch (RegistryException busy) {
             done.accept(ProbeResult.notRun("too many host names are waiting to be resolved"));
         }
     }
 
-    private void resolve(String host, int port, HealthCheck check, Consumer<ProbeResult> done) {
+    private void resolve(String host, int port, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
         try {
-            connect(new Probe(new InetSocketAddress(InetAddress.getByName(host), port), check, done));
+            connect(new Probe(new InetSocketAddress(InetAddress.getByName(host), port), check, closing, done));
         } catch (UnknownHostException unknown) {
             done.accept(new ProbeResult(Outcome.NO_ANSWER, "the host name cannot be resolved", 0));
         } catch (RuntimeException failure) {
@@ -127,8 +125,9 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     /** Opens a connection. If it fails, the probe ends before the listeners of the result are called. */
     private ChannelFuture open(Probe probe, EventLoopGroup loop, ChannelHandler handler) {
-        return connections
-                .clone(loop)
+        return new Bootstrap()
+                .group(loop)
+                .option(ChannelOption.SO_LINGER, probe.linger())
                 .channelFactory(() -> loops.newConnection(probe.address().getAddress() instanceof Inet4Address))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) probe.remainingMs())
                 .handler(handler)
@@ -176,7 +175,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
         return NettyChannelBuilder.forAddress(probe.address())
                 .eventLoopGroup(loop)
                 .channelType(loops.connectionType(), InetSocketAddress.class)
-                .withOption(ChannelOption.SO_LINGER, 0);
+                .withOption(ChannelOption.SO_LINGER, probe.linger());
     }
 
     /** Certificates are not verified: they name services, not the addresses of instances. */

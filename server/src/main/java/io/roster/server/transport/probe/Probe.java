@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.health.probe.Prober.Closing;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -24,13 +25,15 @@ final class Probe {
 
     private final InetSocketAddress address;
     private final HealthCheck check;
+    private final Closing closing;
     private final Consumer<ProbeResult> done;
     private final AtomicBoolean isDone = new AtomicBoolean();
     private final long startNs = System.nanoTime();
 
-    Probe(InetSocketAddress address, HealthCheck check, Consumer<ProbeResult> done) {
+    Probe(InetSocketAddress address, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
         this.address = address;
         this.check = check;
+        this.closing = closing;
         this.done = done;
     }
 
@@ -40,6 +43,11 @@ final class Probe {
 
     HealthCheck check() {
         return check;
+    }
+
+    /** The value of SO_LINGER: 0 resets the connection, and -1 turns the option off. */
+    int linger() {
+        return closing == Closing.RESET ? 0 : -1;
     }
 
     /** What is left of the timeout; at least 1. */

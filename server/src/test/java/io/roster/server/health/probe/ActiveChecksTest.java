@@ -141,6 +141,15 @@ class ActiveChecksTest {
     }
 
     @Test
+    void regularChecksResetTheirConnections() {
+        prober.start(persistent, CheckPeers.NONE);
+        persistent.register("db", A);
+        node.advance(20_000);
+
+        assertThat(prober.closings()).containsExactly(Prober.Closing.RESET);
+    }
+
+    @Test
     void checksAreSpreadOverTheInterval() {
         prober.start(persistent, CheckPeers.NONE);
         IntStream.range(0, 100).forEach(i -> persistent.register("db", "10.0.1." + i + ":80"));

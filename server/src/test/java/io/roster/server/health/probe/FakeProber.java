@@ -6,11 +6,14 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.health.probe.Prober.Closing;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Answers for instances as the test decides. An instance without an answer takes the whole timeout. */
@@ -19,6 +22,7 @@ final class FakeProber implements Prober {
     private final TestNode node;
     private final Map<String, Outcome> outcomes = new HashMap<>();
     private final List<String> probes = new ArrayList<>();
+    private final Set<Closing> closings = EnumSet.noneOf(Closing.class);
     private Outcome others = Outcome.PASSED;
 
     FakeProber(TestNode node) {
@@ -42,6 +46,11 @@ final class FakeProber implements Prober {
         others = outcome;
     }
 
+    /** How the connections have ended. */
+    Set<Closing> closings() {
+        return closings;
+    }
+
     /** The addresses of all connections since the last call. */
     List<String> probes() {
         List<String> all = List.copyOf(probes);
@@ -50,9 +59,10 @@ final class FakeProber implements Prober {
     }
 
     @Override
-    public void probe(String host, int port, HealthCheck check, Consumer<ProbeResult> done) {
+    public void probe(String host, int port, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
         String address = host + ':' + port;
         probes.add(address);
+        closings.add(closing);
         Outcome outcome = outcomes.getOrDefault(address, others);
         ProbeResult result = new ProbeResult(outcome, outcome.name(), 0);
         if (outcome == Outcome.NO_ANSWER) {

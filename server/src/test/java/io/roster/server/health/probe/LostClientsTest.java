@@ -93,6 +93,16 @@ class LostClientsTest {
     }
 
     @Test
+    void crashDetectionResetsNoConnection() {
+        StreamClient client = connected(A);
+        node.advance(100_000);
+        client.losesStream();
+        node.advance(1_000);
+
+        assertThat(prober.closings()).containsExactly(Prober.Closing.NORMAL);
+    }
+
+    @Test
     void oneConnectionIsEnoughForAllServicesOfAProgram() {
         StreamClient client = node.provider("p", 5_000);
         IntStream.range(0, 50).forEach(i -> client.registers("s" + i, A));

@@ -4,6 +4,7 @@ package io.roster.server.transport.probe;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -20,6 +21,7 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
@@ -28,12 +30,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +62,12 @@ class NetworkProberTest {
 
     private ProbeResult probe(String host, int port, String check) throws Exception {
         CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-        prober.probe(host, port, HealthCheck.parse("check", check + ";timeout=10s;interval=60s"), result::complete);
+        prober.probe(
+                host,
+                port,
+                HealthCheck.parse("check", check + ";timeout=10s;interval=60s"),
+                Closing.RESET,
+                result::complete);
         return result.get(1, TimeUnit.MINUTES);
     }
 
@@ -83,6 +92,25 @@ class NetworkProberTest {
             InputStream input = accepted.getInputStream();
             assertThat(endOf(input)).isTrue();
         }
+    }
+
+    @Test
+    void anInstanceSeesAResetOnlyIfTheProbeAsksForOne() throws Exception {
+        ServerSocket listener = listener(50);
+        listener.setSoTimeout(60_000);
+        HealthCheck check = HealthCheck.parse("check", "tcp;timeout=10s;interval=60s");
+        ThrowingCallable readToEnd = () -> {
+            try (Socket accepted = listener.accept()) {
+                accepted.setSoTimeout(60_000);
+                assertThat(accepted.getInputStream().read()).isNegative();
+            }
+        };
+
+        prober.probe(LOOPBACK, listener.getLocalPort(), check, Closing.NORMAL, result -> {});
+        assertThatCode(readToEnd).doesNotThrowAnyException();
+
+        prober.probe(LOOPBACK, listener.getLocalPort(), check, Closing.RESET, result -> {});
+        assertThatCode(readToEnd).isInstanceOf(SocketException.class);
     }
 
     private static boolean endOf(InputStream input) {
@@ -121,7 +149,7 @@ class NetworkProberTest {
         for (String type : List.of("tcp", "http:/", "grpc")) {
             CompletableFuture<ProbeResult> result = new CompletableFuture<>();
             HealthCheck check = HealthCheck.parse("check", type + ";timeout=300ms");
-            prober.probe(LOOPBACK, listener.getLocalPort(), check, result::complete);
+            prober.probe(LOOPBACK, listener.getLocalPort(), check, Closing.RESET, result::complete);
             ProbeResult found = result.get(1, TimeUnit.MINUTES);
             assertThat(found.outcome()).as(type).isEqualTo(Outcome.NO_ANSWER);
             assertThat(found.detail()).as(type).isEqualTo("no response within 300 ms");
@@ -135,7 +163,7 @@ class NetworkProberTest {
         try (NetworkProber strict = new NetworkProber(loops, CheckedNetworks.REMOTE, new Workers())) {
             for (String host : List.of(LOOPBACK, "localhost")) {
                 CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-                strict.probe(host, listener.getLocalPort(), HealthCheck.TCP, result::complete);
+                strict.probe(host, listener.getLocalPort(), HealthCheck.TCP, Closing.RESET, result::complete);
                 assertThat(result.get(1, TimeUnit.MINUTES).outcome()).isEqualTo(Outcome.NOT_RUN);
             }
         }
