@@ -198,7 +198,7 @@ public final class ConfigHandlers {
         if (isTooLong(content)) {
             throw tooLong(content);
         }
-        ConfigAttributes.Patch attributes = ConfigNames.attributes(body::addition, body.addition("config_tags"));
+        ConfigAttributes.Patch attributes = ConfigNames.attributes(body.additions);
         ConfigNames.Gray gray = ConfigNames.gray(body.addition("betaIps"), body.addition("tag"));
         ConfigCommand.Publish command = new ConfigCommand.Publish(
                 key,

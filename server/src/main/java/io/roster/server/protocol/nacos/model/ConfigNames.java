@@ -2,14 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
+import com.google.common.base.Strings;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.core.model.ServiceName;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** How Nacos names configurations and their gray versions. Stateless; thread: any. */
@@ -60,13 +61,19 @@ public final class ConfigNames {
         return version.gray().startsWith(TAG) ? version.gray().substring(TAG.length()) : null;
     }
 
-    /** The attributes of a publication, from its parameters. */
-    public static ConfigAttributes.Patch attributes(
-            Function<String, @Nullable String> parameters, @Nullable String tags) {
-        return ConfigRules.attributes(ConfigAttributes.Patch.of(attribute -> switch (attribute) {
-            case TYPE -> type(parameters.apply(attribute.nacosName()));
-            case TAGS -> tags;
-            default -> parameters.apply(attribute.nacosName());
+    /**
+     * The attributes of a publication, from its parameters. As in Nacos, an empty value clears an attribute. The type
+     * cannot be empty, so it stays.
+     */
+    public static ConfigAttributes.Patch attributes(Map<String, String> parameters) {
+        return ConfigRules.attributes(ConfigAttributes.Patch.of(attribute -> {
+            String sent = parameters.get(attribute.nacosName());
+            String value = sent == null ? null : sent.strip();
+            return switch (attribute) {
+                case TYPE -> type(Strings.emptyToNull(value));
+                case TAGS -> parameters.getOrDefault("config_tags", sent);
+                default -> value;
+            };
         }));
     }
 }

@@ -274,11 +274,7 @@ final class NacosConfigCalls {
             throw HttpError.missing("content");
         }
         byte[] content = ConfigRules.content(text);
-        // An empty value removes the tags.
-        String tags = parameters
-                .values()
-                .getOrDefault("config_tags", parameters.values().get("configTags"));
-        ConfigAttributes.Patch attributes = ConfigNames.attributes(parameters::find, tags);
+        ConfigAttributes.Patch attributes = ConfigNames.attributes(parameters.values());
         ConfigNames.Gray gray = grayOf.apply(parameters);
         execute(
                 exchange,
