@@ -51,7 +51,7 @@ public final class ClusterListeners {
 
     /** The clients of all servers that listen to a configuration, by the names of their servers. */
     public CompletableFuture<Answers<List<ListeningClient>>> listening(Caller caller, ConfigKey key, String action) {
-        permissions.authorize(caller, Role.OPERATE, key, action);
+        permissions.authorize(caller, Role.WRITE, key, action);
         return listening(key);
     }
 

@@ -37,7 +37,13 @@ public final class ServiceOperations {
 
     /** The subscriptions to a service, on all servers. */
     public CompletableFuture<Answers<List<SubscriptionView>>> subscriptionsTo(Caller caller, ServiceName service) {
-        access.authorize(caller, Role.OPERATE, service, "ListSubscribers");
+        return subscriptionsTo(caller, Role.OPERATE, service);
+    }
+
+    /** The same for an API that requires another role. */
+    public CompletableFuture<Answers<List<SubscriptionView>>> subscriptionsTo(
+            Caller caller, Role role, ServiceName service) {
+        access.authorize(caller, role, service, "ListSubscribers");
         return others.subscribers(service).thenCombine(fanouts.subscriptionsTo(service), Answers::withOwn);
     }
 

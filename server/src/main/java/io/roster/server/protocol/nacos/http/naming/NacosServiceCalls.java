@@ -7,9 +7,11 @@ import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ClusterSettings;
+import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.FormReader;
@@ -17,11 +19,13 @@ import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosCalls;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.GroupedName;
+import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
+import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
 import java.util.Map;
 
-/** Creates, changes, reads and removes services on behalf of operators. Thread: any. */
+/** Creates, changes, reads and removes services. Thread: any. */
 final class NacosServiceCalls {
 
     private final Registry registry;
@@ -34,38 +38,56 @@ final class NacosServiceCalls {
         this.reader = reader;
     }
 
-    /** Unlike in Nacos, a service that an operator has created accepts the same instances as any other. */
+    /**
+     * Creates a service, which accepts the same instances as any other, unlike in Nacos. A writer can set no traffic
+     * rule or health check, and cannot hide the settings of an inherited service.
+     */
     void create(Exchange exchange, ServiceName service) {
-        declare(exchange, service, DeclareService.Condition.NEW);
+        DeclareService command = declaration(exchange, service, DeclareService.Condition.NEW);
+        AccessControl access = commands.access();
+        if (!command.rules().isEmpty() || command.metadata().containsKey(HealthCheck.KEY)) {
+            access.authorize(exchange.caller(), Role.OPERATE, service, exchange.action());
+        }
+        if (registry.inheritance().exists(service)
+                && !access.authenticator().current(exchange.caller()).may(Role.OPERATE, service)) {
+            throw alreadyExists(service);
+        }
+        commands.executeAsWriter(exchange.caller(), command, exchange.whenDone(outcome -> {
+            if (outcome.isRefusedWith(RegistryException.Code.FAILED_PRECONDITION)) {
+                throw alreadyExists(service);
+            }
+            Futures.rethrow(outcome.refusal());
+            exchange.data("ok");
+        }));
     }
 
     void update(Exchange exchange, ServiceName service) {
         if (exchange.api() == NacosApi.VERSION_1) {
             exchange.parameters().required("protectThreshold");
         }
-        declare(exchange, service, DeclareService.Condition.EXISTING);
+        change(exchange, declaration(exchange, service, DeclareService.Condition.EXISTING), alreadyExists(service));
     }
 
-    private void declare(Exchange exchange, ServiceName service, DeclareService.Condition condition) {
+    private DeclareService declaration(Exchange exchange, ServiceName service, DeclareService.Condition condition) {
         String text = exchange.parameters().find("metadata");
         Map<String, String> metadata =
                 text == null ? Map.of() : reader.decoder().serviceMetadata(text);
         double threshold = reader.threshold(exchange.parameters());
         Map<String, String> selector = reader.selector(exchange.parameters());
         Long expected = reader.expectedRevision(exchange.parameters());
-        NacosError exists = NacosError.badRequest(
+        return new DeclareService(
+                service,
+                ReleasedForm.withoutRules(metadata),
+                selector,
+                ReleasedForm.rulesIn(metadata),
+                threshold,
+                condition,
+                expected);
+    }
+
+    private static NacosError alreadyExists(ServiceName service) {
+        return NacosError.badRequest(
                 ErrorCode.SERVICE_EXISTS, "specified service " + GroupedName.of(service) + " already exists!");
-        change(
-                exchange,
-                new DeclareService(
-                        service,
-                        ReleasedForm.withoutRules(metadata),
-                        selector,
-                        ReleasedForm.rulesIn(metadata),
-                        threshold,
-                        condition,
-                        expected),
-                exists);
     }
 
     /** @param conflict the answer if the service does not allow the change */

@@ -121,18 +121,18 @@ public final class NamingRoutes implements NacosRoutes {
                 .getBelow("/instance/statuses/", StatusCalls.KEY, PER_REQUEST, statuses::list)
                 .get("/catalog/instances", READ, catalog::instances)
                 .withCurrentData()
-                .patch("/instance", OPERATE, instances::patch)
+                .patch("/instance", WRITE, instances::patch)
                 .put("/health", OPERATE, statuses::set);
     }
 
-    /** The routes of operators that are the same in all versions. */
+    /** The routes for administration that are the same in all versions. */
     private RouteGroup administration(RouteGroup version) {
         version.withCurrentData()
-                .put("/instance", OPERATE, instances::replace)
+                .put("/instance", WRITE, instances::replace)
                 .put("/instance/metadata/batch", OPERATE, metadata::put)
                 .delete("/instance/metadata/batch", OPERATE, metadata::delete)
                 .delete("/instance/override", OPERATE, overrides::remove)
-                .post("/service", OPERATE, services::create)
+                .post("/service", WRITE, services::create)
                 .delete("/service", OPERATE, services::remove)
                 .put("/service", OPERATE, services::update)
                 .put("/cluster", OPERATE, services::configureCluster)
@@ -158,7 +158,7 @@ public final class NamingRoutes implements NacosRoutes {
                 .get("/service/list", READ_ANY, catalog::names)
                 .get("/service/names", READ_ANY, catalog::search)
                 .post("/service/names", READ_ANY, catalog::search)
-                .get("/service/subscribers", OPERATE, subscribers::list)
+                .get("/service/subscribers", WRITE, subscribers::list)
                 .get("/catalog/services", READ_ANY, catalog::services)
                 .get("/catalog/service", READ, catalog::service)
                 .get("/service/selector/types", READ_ANY, server::selectorTypes)
@@ -205,18 +205,18 @@ public final class NamingRoutes implements NacosRoutes {
 
     private void version3Admin(RouteGroup v3) {
         administration(v3)
-                .post("/instance", OPERATE, instances::register)
-                .delete("/instance", OPERATE, instances::deregister)
+                .post("/instance", WRITE, instances::register)
+                .delete("/instance", WRITE, instances::deregister)
                 .get("/instance/list", READ, catalog::instancesBare)
                 .get("/service/list", READ_ANY, catalog::servicesPaged)
-                .get("/service/subscribers", OPERATE, subscribers::listPaged)
+                .get("/service/subscribers", WRITE, subscribers::listPaged)
                 .get("/service/selector/types", READ_ANY, server::selectorTypesWrapped)
                 .get("/health/checkers", READ_ANY, server::healthCheckers)
                 .get("/ops/metrics", PER_REQUEST, server::metrics)
                 .get("/ops/switches", OPERATE_ALL, switches::get)
                 .put("/ops/switches", OPERATE_ALL, switches::put)
                 .withCurrentData()
-                .put("/instance/partial", OPERATE, instances::patch);
+                .put("/instance/partial", WRITE, instances::patch);
     }
 
     private static void clients(RouteGroup group, NacosClientCalls clients) {

@@ -13,6 +13,7 @@ import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.model.GroupedName;
 import io.roster.server.push.SubscriptionView;
+import io.roster.server.security.principal.Role;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import java.util.List;
@@ -52,7 +53,7 @@ final class SubscriberCalls {
     private <T> void answer(
             Exchange exchange, ServiceName service, Function<SubscriptionView, T> format, Consumer<List<T>> answer) {
         exchange.answerWhen(
-                serviceOperations.subscriptionsTo(exchange.caller(), service),
+                serviceOperations.subscriptionsTo(exchange.caller(), Role.WRITE, service),
                 subscriptions -> answer.accept(received(exchange, subscriptions)
                         .flatMap(List::stream)
                         .map(format)
