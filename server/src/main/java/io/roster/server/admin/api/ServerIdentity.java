@@ -8,4 +8,10 @@ package io.roster.server.admin.api;
  * @param serverId the same until the server stops; another after a restart
  * @param version the version of the program
  */
-public record ServerIdentity(String serverId, String version) {}
+public record ServerIdentity(String serverId, String version) {
+
+    /** The version without the commit. */
+    public String release() {
+        return version.split("\\+", 2)[0];
+    }
+}

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.roster.server.security.principal.Permission;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,10 @@ public final class Router {
     private final Map<String, Route> prefixes = new LinkedHashMap<>();
     private final Map<String, Fallback> unknownBelow = new LinkedHashMap<>();
 
-    /** The beginnings of repeated paths, each with the base that it has before the path of the route. */
+    /** The methods and paths of those routes in {@link #exact} that {@link #alias} has added. */
+    private final Set<String> aliases = new HashSet<>();
+
+    /** The beginnings of repeated paths, each with the beginning that the path of the route has instead. */
     private final Map<String, String> repeated = new LinkedHashMap<>();
 
     private final HttpApi defaultApi;
@@ -148,12 +152,27 @@ public final class Router {
 
     /** Serves the paths with these beginnings below a base, too, with the same permissions. */
     public void repeatBelow(String base, List<String> beginnings) {
-        beginnings.forEach(beginning -> repeated.put(base + beginning, base));
+        beginnings.forEach(beginning -> repeated.put(base + beginning, beginning));
+    }
+
+    /** Serves the paths that have these beginnings below a base without the base, too, with the same permissions. */
+    public void repeatWithout(String base, List<String> beginnings) {
+        beginnings.forEach(beginning -> repeated.put(beginning, base + beginning));
+    }
+
+    /** Serves the routes of a path that was added at a second path, too, except for the methods that this one has. */
+    public void alias(String path, String original) {
+        Map<String, Route> methods = exact.computeIfAbsent(path, key -> new HashMap<>());
+        Objects.requireNonNull(exact.get(original), original).forEach((method, route) -> {
+            if (methods.putIfAbsent(method, route) == null) {
+                aliases.add(method + ' ' + path);
+            }
+        });
     }
 
     /** The route of a request; there is always one. Empty segments of the path are ignored: {@code //a/} is {@code /a}. */
     Route find(String requested, String requestedPath) {
-        String path = withoutBase(
+        String path = original(
                 requestedPath.contains("//")
                         ? EMPTY_SEGMENTS.matcher(requestedPath).replaceAll("/")
                         : requestedPath);
@@ -191,10 +210,10 @@ public final class Router {
         return unknown(path, allowed);
     }
 
-    private String withoutBase(String path) {
+    private String original(String path) {
         for (Map.Entry<String, String> entry : repeated.entrySet()) {
             if (path.startsWith(entry.getKey())) {
-                return path.substring(entry.getValue().length());
+                return entry.getValue() + path.substring(entry.getKey().length());
             }
         }
         return path;
@@ -233,12 +252,13 @@ public final class Router {
                 Map.of());
     }
 
-    /** The permission of each route by its method and path, sorted; a prefix ends with a star. */
+    /** The permission of each route by its method and path, sorted and without aliases; a prefix ends with a star. */
     public Map<String, Permission> permissions() {
         Map<String, Permission> all = new TreeMap<>();
         exact.forEach((path, methods) ->
                 methods.forEach((method, route) -> all.put(method + ' ' + path, route.permission())));
         prefixes.forEach((prefix, route) -> all.put("GET " + prefix + '*', route.permission()));
+        all.keySet().removeAll(aliases);
         return all;
     }
 }

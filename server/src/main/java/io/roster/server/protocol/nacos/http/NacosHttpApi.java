@@ -42,6 +42,7 @@ public final class NacosHttpApi implements AutoCloseable {
                     (exchange, allowed) ->
                             exchange.text(501, "no such api:" + exchange.method() + ':' + exchange.path()));
         }
+        ConsoleAliases.addTo(router, contextPath);
     }
 
     /** Ends the UDP push. */

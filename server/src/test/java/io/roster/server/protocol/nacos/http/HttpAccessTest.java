@@ -84,7 +84,8 @@ class HttpAccessTest {
             int status = http.ask(route, SecuredHttp.ORDERS).status();
             if ((permission == Permission.NONE || permission == Permission.OPTIONAL) && !route.matches(PASSWORD)) {
                 assertThat(route)
-                        .matches(".*/(live|ready|liveness|readiness|login|health|configs/listener|serverlist)");
+                        .matches(
+                                ".*/(live|ready|liveness|readiness|login|health|configs/listener|serverlist|(server|core)/state)");
             } else {
                 assertThat(status).as(route).isEqualTo(403);
             }

@@ -81,8 +81,17 @@ public enum NacosApi implements HttpApi {
     @Override
     public @Nullable UserPassword userPassword(Exchange exchange) {
         String user = exchange.parameters().find(USER);
-        return user == null
-                ? HttpApi.super.userPassword(exchange)
-                : new UserPassword(user, exchange.parameters().values().getOrDefault(PASSWORD, ""));
+        if (user != null) {
+            return new UserPassword(user, exchange.parameters().values().getOrDefault(PASSWORD, ""));
+        }
+        UserPassword basic = HttpApi.super.userPassword(exchange);
+        return basic == null ? inHeaders(exchange) : basic;
+    }
+
+    /** A name alone is no login: gateways add such a header for their own purposes. */
+    private static @Nullable UserPassword inHeaders(Exchange exchange) {
+        String user = exchange.header(USER);
+        String password = exchange.header(PASSWORD);
+        return user == null || password == null ? null : new UserPassword(user, password);
     }
 }

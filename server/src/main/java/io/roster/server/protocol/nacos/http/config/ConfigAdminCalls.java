@@ -117,15 +117,27 @@ final class ConfigAdminCalls {
 
     /** One configuration with its content. Version 1 answers with an empty body if there is none. */
     void detail(Exchange exchange) {
+        detail(exchange, () -> {
+            if (exchange.api() != NacosApi.VERSION_1) {
+                throw NacosError.notFound("Config not exist, please publish Config first.");
+            }
+            exchange.text(200, "");
+        });
+    }
+
+    private void detail(Exchange exchange, Runnable ifAbsent) {
         ConfigEntry entry = find(exchange);
         ConfigVersion current = entry == null ? null : entry.current();
         if (entry != null && current != null) {
             withContent(exchange, entry, current, exchange::data);
-        } else if (exchange.api() == NacosApi.VERSION_1) {
-            exchange.text(200, "");
         } else {
-            throw NacosError.notFound("Config not exist, please publish Config first.");
+            ifAbsent.run();
         }
+    }
+
+    /** The same for the console API, in which a missing configuration is no error. */
+    void detailOrNull(Exchange exchange) {
+        detail(exchange, () -> exchange.data(null));
     }
 
     /**
@@ -147,18 +159,30 @@ final class ConfigAdminCalls {
 
     /** The version for some addresses. */
     void beta(Exchange exchange) {
+        beta(exchange, item -> {
+            if (exchange.api() == NacosApi.VERSION_1) {
+                exchange.data(new ErrorCode.Reply(200, "query beta ok", item));
+            } else if (item == null) {
+                throw NacosError.notFound("Config is not in beta.");
+            } else {
+                exchange.data(item);
+            }
+        });
+    }
+
+    private void beta(Exchange exchange, Consumer<NacosJson.@Nullable Fields> answer) {
         ConfigEntry entry = find(exchange);
         GrayVersion beta = entry == null ? null : entry.gray(GrayRule.BETA);
-        boolean isVersion1 = exchange.api() == NacosApi.VERSION_1;
-        Consumer<NacosJson.@Nullable Fields> answer =
-                item -> exchange.data(isVersion1 ? new ErrorCode.Reply(200, "query beta ok", item) : item);
         if (entry != null && beta != null) {
             withContent(exchange, entry, beta.version(), answer);
-        } else if (isVersion1) {
-            answer.accept(null);
         } else {
-            throw NacosError.notFound("Config is not in beta.");
+            answer.accept(null);
         }
+    }
+
+    /** The same for the console API. */
+    void betaOrNull(Exchange exchange) {
+        beta(exchange, exchange::data);
     }
 
     /** A gray version by its name. */

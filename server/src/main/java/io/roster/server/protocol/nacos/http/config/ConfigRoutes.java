@@ -125,6 +125,9 @@ public final class ConfigRoutes implements NacosRoutes {
                 .post("/config/gray", WRITE, config::publishGray)
                 .delete("/config/gray", WRITE, config::removeGray)
                 .delete("/config/beta", WRITE, config::removeBeta);
+        groups.below(router, contextPath + "/v3/console/cs", NacosApi.WRAPPED)
+                .get("/config", READ_ANY, configAdmin::detailOrNull)
+                .get("/config/beta", READ_ANY, configAdmin::betaOrNull);
         groups.below(router, contextPath + "/v3/client/cs", NacosApi.WRAPPED)
                 .get("/config", READ_ANY, config::getOfClient);
     }

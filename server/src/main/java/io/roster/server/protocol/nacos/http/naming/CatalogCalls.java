@@ -29,6 +29,7 @@ import io.roster.server.transport.http.Parameters;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -207,6 +208,12 @@ final class CatalogCalls {
                 detail -> exchange.data(new ServiceAndClusters(detail, detail.clusters())));
     }
 
+    /** The same for the console API. */
+    void serviceWrapped(Exchange exchange, ServiceName service) {
+        checkExists(service);
+        exchange.answerWhen(ServiceDetail.of(exchange, registry, service), exchange::data);
+    }
+
     private record Hosts(List<NacosHost> list, int count) {}
 
     /** The instances of one cluster, including disabled ones. */
@@ -228,12 +235,22 @@ final class CatalogCalls {
 
     /** The same for version 3, of all clusters unless one is named. */
     void instancesBare(Exchange exchange, ServiceName service) {
+        withInstances(exchange, service, exchange::data);
+    }
+
+    /** The same for the console API. */
+    void instancesPaged(Exchange exchange, ServiceName service) {
+        Page page = Page.of(exchange.parameters(), 100);
+        withInstances(exchange, service, all -> exchange.data(PageOf.of(page, all.size(), page.cut(all))));
+    }
+
+    private void withInstances(Exchange exchange, ServiceName service, Consumer<List<NacosHost>> answer) {
         checkExists(service);
         String cluster = exchange.parameters().find("clusterName");
         boolean isHealthyOnly = exchange.parameters().flag("healthyOnly", false);
         exchange.answerWhen(
                 registry.inheritance().claims(service, registry::claims).thenApply(exchange::reserveList),
-                claims -> exchange.data(hosts(service, claims).stream()
+                claims -> answer.accept(hosts(service, claims).stream()
                         .filter(host -> cluster == null || host.cluster().equals(cluster))
                         .filter(host -> !isHealthyOnly || host.instance().isHealthy())
                         .toList()));

@@ -108,6 +108,9 @@ public final class NamingRoutes implements NacosRoutes {
         version3Admin(groups.below(router, v3, NacosApi.WRAPPED));
         clients(groups.below(router, v2, NacosApi.WRAPPED), clientsOfVersion2);
         clients(groups.below(router, v3, NacosApi.WRAPPED), clientsOfVersion3);
+        groups.below(router, contextPath + "/v3/console/ns", NacosApi.WRAPPED)
+                .get("/instance/list", READ, catalog::instancesPaged)
+                .get("/service", READ, catalog::serviceWrapped);
     }
 
     /** The routes that are the same in versions 1 and 2. */

@@ -134,6 +134,12 @@ final class NacosNamespaceCalls {
         exchange.data(find(exchange, id) == null ? 0 : 1);
     }
 
+    /** The same for the console API, in which a blank id asks for a generated one. */
+    void exists(Exchange exchange) {
+        String id = exchange.parameters().find("customNamespaceId");
+        exchange.data(id != null && find(exchange, id) != null);
+    }
+
     void create(Exchange exchange) {
         Parameters parameters = exchange.parameters();
         String given = parameters.text("customNamespaceId", parameters.text("namespaceId", ""));

@@ -178,6 +178,15 @@ public final class NacosServerCalls {
         exchange.data(all(exchange));
     }
 
+    /** The members whose addresses begin with a keyword; all if there is none. */
+    void membersByKeyword(Exchange exchange) {
+        String keyword = exchange.parameters().text("keyword", "");
+        List<Member> found = all(exchange).stream()
+                .filter(member -> member.address().startsWith(keyword))
+                .toList();
+        exchange.data(exchange.api() == NacosApi.WRAPPED ? found : new ErrorCode.Reply(200, null, found));
+    }
+
     /** The addresses of the servers that can be used, one in each line, as Nacos clients read them from an endpoint. */
     void addresses(Exchange exchange) {
         exchange.text(
@@ -263,9 +272,11 @@ public final class NacosServerCalls {
         exchange.data(List.of());
     }
 
-    /** The properties that clients and consoles read before they choose an API. */
+    /** The properties that clients and consoles read before they log in. Anonymous callers do not get the commit. */
     void state(Exchange exchange) {
-        exchange.data(object().put("version", identity.version())
+        boolean isAnonymous =
+                access.isOn() && exchange.caller().authenticatedName().isEmpty();
+        exchange.data(object().put("version", isAnonymous ? identity.release() : identity.version())
                 .put("startup_mode", members.all().isEmpty() ? "standalone" : "cluster")
                 // Neither naming nor configurations alone.
                 .putNull("function_mode")

@@ -79,8 +79,8 @@ public final class ServerRoutes implements NacosRoutes {
         groups.below(router, contextPath, NacosApi.OTHER).get("/serverlist", NONE, server::addresses);
         groups.below(router, contextPath + "/v1", NacosApi.OTHER)
                 .get("/console/namespaces", READ_ANY, namespaces::list)
-                .get("/console/server/state", READ_ANY, server::state)
-                .get("/core/cluster/nodes", READ_ANY, server::memberList)
+                .get("/console/server/state", OPTIONAL, server::state)
+                .get("/core/cluster/nodes", READ_ANY, server::membersByKeyword)
                 .get("/core/cluster/self", READ_ANY, server::selfWithCode)
                 .get("/core/cluster/health", NONE, server::health)
                 .get("/ns/raft/leader", READ_ANY, server::leader)
@@ -103,7 +103,7 @@ public final class ServerRoutes implements NacosRoutes {
                 .delete("/console/namespace", OPERATE_ALL, namespaces::delete);
         groups.below(router, contextPath + "/v3", NacosApi.WRAPPED)
                 .post("/auth/user/login", NONE, console::login)
-                .get("/admin/core/state", READ_ANY, server::state)
+                .get("/admin/core/state", OPTIONAL, server::state)
                 .get("/admin/core/state/liveness", NONE, console::live)
                 .get("/admin/core/state/readiness", NONE, console::ready)
                 .get("/admin/core/ops/readiness", NONE, console::ready)
@@ -114,10 +114,13 @@ public final class ServerRoutes implements NacosRoutes {
                 .get("/admin/core/cluster/node/self", READ_ANY, server::self)
                 .get("/admin/core/cluster/node/self/health", NONE, server::health)
                 .get("/admin/core/cluster/node/list", READ_ANY, server::memberList)
+                .get("/console/core/cluster/nodes", READ_ANY, server::membersByKeyword)
+                .get("/console/core/namespace/exist", READ_ANY, namespacesOfVersion3::exists)
                 .withCurrentData()
                 .post("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::create)
                 .put("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::update)
                 .delete("/admin/core/namespace", OPERATE_ALL, namespacesOfVersion3::delete);
+        groups.below(router, contextPath + "/v3", NacosApi.OTHER).get("/console/server/state", OPTIONAL, server::state);
         accounts(groups.below(router, contextPath + "/v1/auth", NacosApi.VERSION_1), "/users", "/roles", "/permissions")
                 .get("/users", OPERATE_ALL, users::listUsers)
                 .get("/roles", OPERATE_ALL, users::listRoles)
