@@ -9,7 +9,7 @@ import { namespace as selectedNamespace } from './route.js';
 import { t } from './text.js';
 
 const grantText = ({ role, namespace, servicePrefix, configPrefix, secrets }) => t('{0} in {1}', t(role.replace('ROLE_', '').toLowerCase()), namespace)
-  + (servicePrefix ? ` (${servicePrefix}*)` : '')
+  + (servicePrefix ? ` (${servicePrefix.replace(/\*?$/, '*')})` : '')
   + (configPrefix ? ` (${t('Configurations')}: ${configPrefix.replace(/\*?$/, '*')})` : '')
   + (secrets ? ' + secrets' : '');
 

@@ -16,15 +16,19 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.authentication.Accounts;
 import io.roster.server.security.authentication.LoginRevoker;
+import io.roster.server.security.principal.Grant.Scope;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The calls of the Operator service about users and tokens. Thread: any. */
 public final class AccessCalls {
 
-    private static final String ALL_CONFIGS = "*";
+    private static final Logger log = LoggerFactory.getLogger(AccessCalls.class);
 
     private AccessCalls() {}
 
@@ -36,7 +40,7 @@ public final class AccessCalls {
                         .build());
         methods.now(OperatorGrpc.getListUserRolesMethod(), (request, caller) -> roles(operations.accounts(caller)));
         methods.later(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
-            var grants = grants(user.getGrantsList());
+            var grants = grants(user.getName(), user.getGrantsList());
             String password = user.hasPassword() ? user.getPassword() : null;
             return operations.change(
                     caller, "SetUser", user.getName(), AuditDetails.of(grants, user.getRolesList()), editor -> {
@@ -65,7 +69,7 @@ public final class AccessCalls {
                         caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName())));
         methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
             String name = request.getRole().getName();
-            var grants = grants(request.getRole().getGrantsList());
+            var grants = grants(name, request.getRole().getGrantsList());
             return operations.change(
                     caller,
                     "SetUserRole",
@@ -78,7 +82,7 @@ public final class AccessCalls {
                 (role, caller) -> operations.change(
                         caller, "DeleteUserRole", role.getName(), editor -> editor.deleteRole(role.getName())));
         methods.later(OperatorGrpc.getCreateTokenMethod(), (request, caller) -> {
-            var grants = grants(request.getGrantsList());
+            var grants = grants(request.getName(), request.getGrantsList());
             return operations
                     .change(
                             caller,
@@ -120,16 +124,19 @@ public final class AccessCalls {
         Grant.Builder message = Grant.newBuilder()
                 .setRole(Grant.Role.valueOf("ROLE_" + grant.role().name()))
                 .setNamespace(grant.namespace())
-                .setSecrets(grant.hasSecrets())
-                .setServicePrefix(grant.servicePrefix());
-        if (grant.scope() == io.roster.server.security.principal.Grant.Scope.CONFIGS) {
-            message.setConfigPrefix(grant.prefix().isEmpty() ? ALL_CONFIGS : grant.prefix());
+                .setSecrets(grant.hasSecrets());
+        String prefix = grant.prefix().isEmpty() ? "*" : grant.prefix();
+        switch (grant.scope()) {
+            case ALL -> {}
+            case SERVICES -> message.setServicePrefix(prefix);
+            case CONFIGS -> message.setConfigPrefix(prefix);
         }
         return message.build();
     }
 
-    private static List<io.roster.server.security.principal.Grant> grants(List<Grant> messages) {
+    private static List<io.roster.server.security.principal.Grant> grants(String name, List<Grant> messages) {
         List<io.roster.server.security.principal.Grant> grants = new ArrayList<>();
+        Scope empty = null;
         for (Grant message : messages) {
             Role role = switch (message.getRole()) {
                 case ROLE_READ -> Role.READ;
@@ -147,18 +154,25 @@ public final class AccessCalls {
                 throw RegistryException.invalid("grants.config_prefix", config, "no service_prefix at the same time");
             }
             String prefix = io.roster.server.security.principal.Grant.prefixOf(config + message.getServicePrefix());
-            if (prefix == null || message.getServicePrefix().strip().equals("*")) {
+            if (prefix == null) {
                 throw RegistryException.invalid(
                         config.isEmpty() ? "grants.service_prefix" : "grants.config_prefix",
                         config + message.getServicePrefix(),
                         io.roster.server.security.principal.Grant.PREFIXES + "; none for all");
             }
             String namespace = message.getNamespace().strip();
-            grants.add(
-                    config.isEmpty()
-                            ? new io.roster.server.security.principal.Grant(role, namespace, prefix)
-                            : new io.roster.server.security.principal.Grant(
-                                    role, namespace, io.roster.server.security.principal.Grant.Scope.CONFIGS, prefix));
+            Scope scope = Scope.of(
+                    message.hasServicePrefix() ? message.getServicePrefix() : null,
+                    message.hasConfigPrefix() ? config : null);
+            if (scope != Scope.ALL
+                    && config.isEmpty()
+                    && message.getServicePrefix().isEmpty()) {
+                empty = scope;
+            }
+            grants.add(new io.roster.server.security.principal.Grant(role, namespace, scope, prefix));
+        }
+        if (empty != null) {
+            log.warn("a requested grant for {} {}", Text.shown(name), empty.emptyPrefixWarning());
         }
         return grants;
     }

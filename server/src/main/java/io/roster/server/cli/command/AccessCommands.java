@@ -18,11 +18,13 @@ import io.roster.server.cli.command.common.SavedLogin;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.common.Terminal;
+import io.roster.server.security.principal.Grant.Scope;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +41,7 @@ final class AccessCommands {
 
     private AccessCommands() {}
 
-    private static List<Grant> grants(List<String> texts) {
+    private static List<Grant> grants(List<String> texts, Consumer<String> warn) {
         return texts.stream()
                 .map(text -> {
                     String[] parts = text.split(":", 3);
@@ -47,10 +49,17 @@ final class AccessCommands {
                         throw new CommandException(
                                 "--grant: " + text + " (expected: " + GRANT + ", such as read:public)");
                     }
-                    return Grant.newBuilder()
+                    Grant.Builder grant = Grant.newBuilder()
                             .setRole(Grant.Role.valueOf("ROLE_" + parts[0].toUpperCase(Locale.ROOT)))
-                            .setNamespace(parts[1])
-                            .setServicePrefix(parts.length > 2 ? parts[2] : "")
+                            .setNamespace(parts[1]);
+                    if (parts.length == 2) {
+                        return grant.build();
+                    }
+                    if (parts[2].isEmpty()) {
+                        warn.accept("--grant " + text + ' ' + Scope.SERVICES.emptyPrefixWarning());
+                    }
+                    // Release 0.5 would take an empty prefix for none, and grant the configurations too.
+                    return grant.setServicePrefix(parts[2].isEmpty() ? "*" : parts[2])
                             .build();
                 })
                 .toList();
@@ -104,7 +113,7 @@ final class AccessCommands {
         protected void run(Connection server, PrintWriter out) throws IOException {
             SetUserRequest.Builder user = SetUserRequest.newBuilder()
                     .setName(name)
-                    .addAllGrants(grants(grants))
+                    .addAllGrants(grants(grants, invocation::warn))
                     .addAllRoles(roles);
             String password = Terminal.password("Password for " + name + " (leave empty to keep the current one)");
             SetUserResponse saved =
@@ -145,7 +154,7 @@ final class AccessCommands {
             CreateTokenResponse created = server.operator()
                     .createToken(CreateTokenRequest.newBuilder()
                             .setName(name)
-                            .addAllGrants(grants(grants))
+                            .addAllGrants(grants(grants, invocation::warn))
                             .build());
             print(created, created.getToken(), out);
         }

@@ -64,7 +64,7 @@ public final class AuditDetails {
     private static String grant(Grant grant) {
         return grant.role() + " in " + grant.namespace()
                 + (grant.scope() == Grant.Scope.CONFIGS ? " configurations" : "")
-                + (grant.prefix().isEmpty() ? "" : ' ' + grant.prefix() + '*');
+                + (grant.prefix().isEmpty() && grant.scope() != Grant.Scope.SERVICES ? "" : ' ' + grant.prefix() + '*');
     }
 
     private static String values(InstanceOverride patch) {

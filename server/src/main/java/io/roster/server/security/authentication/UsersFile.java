@@ -236,13 +236,15 @@ public record UsersFile(Path path) {
         if (prefix == null) {
             throw unusable("has a grant for \"" + cut(service + config) + "\" for " + name, Grant.PREFIXES);
         }
-        Grant.Scope scope =
-                !config.isEmpty() ? Grant.Scope.CONFIGS : service.isEmpty() ? Grant.Scope.ALL : Grant.Scope.SERVICES;
+        Grant.Scope scope = Grant.Scope.of(grant.service(), grant.config());
+        if (service.isEmpty() && config.isEmpty() && (grant.service() != null || grant.config() != null)) {
+            log.warn("a grant for {} in {} {}", name, path, scope.emptyPrefixWarning());
+        }
         boolean hasSecrets = Boolean.TRUE.equals(grant.secrets());
-        if (hasSecrets && scope == Grant.Scope.SERVICES) {
+        if (hasSecrets && !service.isEmpty()) {
             throw unusable("has a grant with service and secrets for " + name, "secrets in a grant for configurations");
         }
-        return new Grant(role, namespace, scope, prefix, hasSecrets);
+        return new Grant(role, namespace, scope, prefix, hasSecrets && scope != Grant.Scope.SERVICES);
     }
 
     /** This is no error, because a file that an earlier release has accepted must still load. */

@@ -24,7 +24,28 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
     public enum Scope {
         ALL,
         SERVICES,
-        CONFIGS
+        CONFIGS;
+
+        /** The scope of a grant with these prefixes, each null if absent. Beside another prefix, an empty one is ignored. */
+        public static Scope of(@Nullable String service, @Nullable String config) {
+            boolean hasServices = service != null && (config == null || config.isEmpty());
+            boolean hasConfigs = config != null && (service == null || service.isEmpty());
+            if (hasServices == hasConfigs) {
+                return ALL;
+            }
+            return hasServices ? SERVICES : CONFIGS;
+        }
+
+        /** Continues a sentence about a grant whose prefix is empty, as after a template with an unset variable. */
+        public String emptyPrefixWarning() {
+            return "has an empty prefix, so it covers "
+                    + switch (this) {
+                        case ALL -> "all services and configurations. If you intend that, leave out both prefixes";
+                        case SERVICES ->
+                            "all services and no configurations. If you intend that, write * as the prefix";
+                        case CONFIGS -> "all configurations and no services. If you intend that, write * as the prefix";
+                    };
+        }
     }
 
     /** A grant without secrets. */
@@ -74,10 +95,5 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
 
     public boolean coversAll(Role wanted) {
         return scope == Scope.ALL && role.includes(wanted) && namespace.equals(EVERY);
-    }
-
-    /** The prefix if the grant is about services only, else empty. */
-    public String servicePrefix() {
-        return scope == Scope.SERVICES ? prefix : "";
     }
 }
