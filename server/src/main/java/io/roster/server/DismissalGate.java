@@ -25,7 +25,8 @@ record DismissalGate(BooleanSupplier isDismissing) implements ServerInterceptor 
                 : new ProtectedService(
                         ServerInterceptors.intercept(service.definition(), this),
                         service.permission(),
-                        service.ofOpenStreams());
+                        service.ofOpenStreams(),
+                        service.ofClients());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.roster.server.security.audit.AuditKind;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.authentication.AccountEditor;
 import io.roster.server.security.authentication.AccountStore;
+import io.roster.server.security.authentication.AnonymousClients;
 import io.roster.server.security.authentication.Authenticator;
 import io.roster.server.security.authentication.KnownUsers;
 import io.roster.server.security.authentication.LdapProvider;
@@ -58,6 +59,7 @@ public final class AccessControl implements AutoCloseable {
     private final AuditLog audit = new AuditLog();
     private final KnownUsers users;
     private final Authenticator authenticator;
+    private final AnonymousClients anonymous;
     private final OpenCalls openCalls;
     private final PolledSubscriptions polled;
 
@@ -74,7 +76,8 @@ public final class AccessControl implements AutoCloseable {
         this.file = null;
         this.editor = null;
         this.authenticator = new Authenticator(users, null, () -> signOn().issuers(), audit, () -> 0);
-        this.openCalls = new OpenCalls(authenticator::standing);
+        this.anonymous = new AnonymousClients(users::directory, () -> 0);
+        this.openCalls = new OpenCalls(authenticator::standing, anonymous);
         this.polled = new PolledSubscriptions(authenticator::standing, () -> 0);
     }
 
@@ -92,7 +95,8 @@ public final class AccessControl implements AutoCloseable {
         this.file = new UsersEditor(path, () -> read(content), workers);
         this.editor = new AccountEditor(file, logins, users);
         this.authenticator = new Authenticator(users, tokens, signOn::issuers, audit, wallMs);
-        this.openCalls = new OpenCalls(authenticator::standing);
+        this.anonymous = new AnonymousClients(users::directory, nowMs);
+        this.openCalls = new OpenCalls(authenticator::standing, anonymous);
         this.polled = new PolledSubscriptions(authenticator::standing, nowMs);
         // First, so that the stream of a revoked caller ends as unauthenticated.
         users.onChange(openCalls::endRevoked);
@@ -223,6 +227,10 @@ public final class AccessControl implements AutoCloseable {
         return openCalls;
     }
 
+    public AnonymousClients anonymous() {
+        return anonymous;
+    }
+
     public PolledSubscriptions polled() {
         return polled;
     }
@@ -296,7 +304,7 @@ public final class AccessControl implements AutoCloseable {
     public void authorizeAny(Caller caller, Role role, String action) {
         if (!authenticator.current(caller).maySomewhere(role)) {
             Sentence missing = ErrorText.PERMISSION_MISSING_EVERYWHERE.of(
-                    caller.principal().name(), role.word());
+                    Principal.displayName(caller.principal().name()), role.word());
             throw denied(caller, role, action, "any service", missing);
         }
     }
@@ -318,14 +326,15 @@ public final class AccessControl implements AutoCloseable {
     }
 
     private static Sentence missing(Caller caller, Role role, Sentence target, String namespace) {
-        return ErrorText.PERMISSION_MISSING.of(caller.principal().name(), role.word(), target, namespace);
+        return ErrorText.PERMISSION_MISSING.of(
+                Principal.displayName(caller.principal().name()), role.word(), target, namespace);
     }
 
     /** Records a short reason in the audit log. Only the client gets the advice. */
     private RegistryException denied(Caller caller, Role role, String action, String on, Sentence missing) {
         boolean isKnown = !authenticator.current(caller).equals(Principal.ANONYMOUS);
         String reason = isKnown
-                ? caller.principal().name() + " may not " + role + " on " + on
+                ? Principal.displayName(caller.principal().name()) + " may not " + role + " on " + on
                 // Fixed text: audit records store it, and their readers search for it.
                 : "the caller is not authenticated (expected: a token, a login or a certificate)";
         audit.refused(caller, action, on, reason);

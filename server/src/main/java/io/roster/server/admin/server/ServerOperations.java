@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.server;
 
+import io.roster.proto.v1.AnonymousHost;
 import io.roster.proto.v1.PrincipalUsage;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.AnonymousClients;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +72,32 @@ public final class ServerOperations {
                 .putAllLimits(server.settings())
                 .addAllPrincipals(principals())
                 .addAllPlainTextClients(plainText)
+                .setAnonymousGrants(
+                        access.anonymous().haveGrants() || others.stream().anyMatch(ServerSummary::getAnonymousGrants))
+                .addAllAnonymousHosts(anonymousHosts(others))
                 .setServers(1 + others.size());
+    }
+
+    private List<AnonymousHost> anonymousHosts(Collection<ServerSummary> others) {
+        Map<AnonymousClients.Host, Long> idleMs =
+                new HashMap<>(access.anonymous().idleMs());
+        for (ServerSummary other : others) {
+            for (AnonymousHost each : other.getAnonymousHostsList()) {
+                idleMs.merge(
+                        new AnonymousClients.Host(each.getHost(), each.getPlaceholderToken()),
+                        each.getIdleMs(),
+                        Math::min);
+            }
+        }
+        return idleMs.entrySet().stream()
+                .map(each -> AnonymousHost.newBuilder()
+                        .setHost(each.getKey().address())
+                        .setPlaceholderToken(each.getKey().hasPlaceholder())
+                        .setIdleMs(each.getValue())
+                        .build())
+                .sorted(Comparator.comparingLong(AnonymousHost::getIdleMs).thenComparing(AnonymousHost::getHost))
+                .limit(AnonymousClients.MAX_HOSTS)
+                .toList();
     }
 
     private List<PrincipalUsage> principals() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
+import io.roster.proto.v1.AnonymousHost;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
@@ -11,11 +12,14 @@ import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** The command {@code status}. */
 @Command(description = "Shows the server status, with totals and problems of the whole cluster.")
 final class StatusCommand extends ServerCommand {
+
+    private static final int MAX_HOSTS = 20;
 
     @Override
     protected void run(Connection server, PrintWriter out) {
@@ -60,6 +64,9 @@ final class StatusCommand extends ServerCommand {
         if (all.getHeldRemovals() > 0) {
             table.row("Suspended evictions", all.getHeldRemovals() + " (list them with roster held)");
         }
+        if (all.getAnonymousGrants()) {
+            table.row("Anonymous clients", hosts(all.getAnonymousHostsList()));
+        }
         if (all.getPlainTextClientsCount() > 0) {
             table.row("Clients without TLS", String.join(", ", all.getPlainTextClientsList()));
         }
@@ -74,5 +81,16 @@ final class StatusCommand extends ServerCommand {
                     "problems may be missing, because these servers run an older release that does not report them: "
                             + String.join(", ", older));
         }
+    }
+
+    private static String hosts(List<AnonymousHost> all) {
+        if (all.isEmpty()) {
+            return "none";
+        }
+        String first = all.stream()
+                .limit(MAX_HOSTS)
+                .map(each -> each.getHost() + (each.getPlaceholderToken() ? " (placeholder token)" : ""))
+                .collect(Collectors.joining(", "));
+        return all.size() > MAX_HOSTS ? first + " and more (list them with --json)" : first;
     }
 }

@@ -124,6 +124,7 @@ public final class EurekaProtocol implements Feature {
                 api,
                 Permission.WRITE,
                 writing(exchange -> leases.renew(exchange, app(exchange), id(exchange))));
+        router.acceptAnonymous("PUT", base + "/apps/{app}/{id}");
         write(
                 router,
                 "DELETE",
@@ -159,10 +160,12 @@ public final class EurekaProtocol implements Feature {
             }
             call.answer(exchange);
         });
+        router.acceptAnonymous("GET", path);
     }
 
     private void write(Router router, String method, String path, RequestCall call) {
         router.add(method, path, api, Permission.WRITE, writing(call));
+        router.acceptAnonymous(method, path);
     }
 
     /** The call authorizes its services when it knows them. */

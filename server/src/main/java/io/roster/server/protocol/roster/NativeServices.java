@@ -99,11 +99,27 @@ public final class NativeServices implements Protocol {
         AuthCalls.addTo(auth, access);
 
         return List.of(
-                new ProtectedService(registry.service().build(), Permission.READ_ANY),
+                new ProtectedService(registry.service().build(), Permission.READ_ANY)
+                        .forClients(
+                                RegistryGrpc.getConnectMethod(),
+                                RegistryGrpc.getRegisterInstanceMethod(),
+                                RegistryGrpc.getDeregisterInstanceMethod(),
+                                RegistryGrpc.getHeartbeatMethod(),
+                                RegistryGrpc.getGetServiceMethod(),
+                                RegistryGrpc.getListServicesMethod(),
+                                RegistryGrpc.getListInstancesMethod(),
+                                RegistryGrpc.getWatchMethod()),
                 new ProtectedService(
-                        config.service().build(),
-                        Permission.READ_ANY,
-                        Set.of(ConfigGrpc.getAcknowledgeMethod().getFullMethodName())),
+                                config.service().build(),
+                                Permission.READ_ANY,
+                                Set.of(ConfigGrpc.getAcknowledgeMethod().getFullMethodName()),
+                                Set.of())
+                        .forClients(
+                                ConfigGrpc.getGetMethod(),
+                                ConfigGrpc.getPublishMethod(),
+                                ConfigGrpc.getDeleteMethod(),
+                                ConfigGrpc.getWatchMethod(),
+                                ConfigGrpc.getAcknowledgeMethod()),
                 new ProtectedService(auth.service().build(), Permission.NONE));
     }
 

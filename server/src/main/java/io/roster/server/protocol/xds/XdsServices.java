@@ -64,7 +64,10 @@ public final class XdsServices implements Protocol {
                         OutboundMarshaller.of(AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()),
                         (call, headers) -> new DeltaDiscoveryStream(parts, call).open())
                 .build();
-        return List.of(new ProtectedService(service, Permission.READ_ANY));
+        return List.of(new ProtectedService(service, Permission.READ_ANY)
+                .forClients(
+                        AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
+                        AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()));
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class Authenticator {
         return principal == null ? null : principal.provenBy(new VerifiedCredential.Certificate(subject));
     }
 
-    /** What the credential of a caller is worth now. An anonymous caller counts as revoked. */
+    /** What the credential of a caller is worth now. An anonymous caller without grants counts as revoked. */
     public Standing standing(Caller caller) {
         UserDirectory known = users.directory();
         return isOn() ? standing(caller.principal(), known.current(caller.principal()), known) : Standing.CURRENT;

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /** Parses credentials from headers. */
 public final class Credentials {
 
+    /** The token that a server without authentication issues, as Nacos does. It counts as no token. */
+    public static final String PLACEHOLDER = "AUTH_DISABLED";
+
     private static final String BEARER = "Bearer ";
 
     private Credentials() {}

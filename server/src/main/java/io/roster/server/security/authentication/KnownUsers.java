@@ -50,6 +50,9 @@ public final class KnownUsers {
     /** Applies a version of the users file. */
     public void use(UserDirectory file) {
         log.info("loaded {} users, tokens and certificates", file.size());
+        if (file.anonymous() != null) {
+            log.info("clients without credentials have the anonymous grants; roster status lists their hosts");
+        }
         List<String> gone;
         synchronized (this) {
             gone = ofFile.usersMissingIn(file)

@@ -6,6 +6,7 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Principal;
 import io.roster.server.text.ErrorText;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,13 +14,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The streams and waiting polls of all protocols whose callers have a credential. Ends each one whose credential is
- * revoked. Bounded by the limits of streams and connections. Thread: any.
+ * The streams and waiting polls of all protocols whose callers have a credential or the anonymous grants. Ends each one
+ * whose credential is revoked. Bounded by the limits of streams and connections. Thread: any.
  */
 public final class OpenCalls {
 
     private final Set<Open> all = ConcurrentHashMap.newKeySet();
     private final Function<Caller, Standing> standing;
+    private final AnonymousClients anonymous;
 
     /** The place of one call. */
     @FunctionalInterface
@@ -41,18 +43,26 @@ public final class OpenCalls {
 
         @Override
         public void remove() {
-            all.remove(this);
+            if (all.remove(this)) {
+                anonymous.onEnd(caller);
+            }
         }
 
         void endIfRevoked() {
             if (standing.apply(caller) == Standing.REVOKED && all.remove(this)) {
-                end.accept(revoked());
+                anonymous.onEnd(caller);
+                end.accept(
+                        caller.principal().isAnonymous()
+                                ? RegistryException.of(
+                                        RegistryException.Code.UNAUTHENTICATED, ErrorText.NOT_AUTHENTICATED.of())
+                                : revoked());
             }
         }
     }
 
-    public OpenCalls(Function<Caller, Standing> standing) {
+    public OpenCalls(Function<Caller, Standing> standing, AnonymousClients anonymous) {
         this.standing = standing;
+        this.anonymous = anonymous;
     }
 
     /** The error with which the call of a revoked caller ends. */
@@ -66,10 +76,12 @@ public final class OpenCalls {
      * @param end ends it with an error. Runs at most once, on any thread, perhaps within this method; must not block.
      */
     public Entry add(Caller caller, Consumer<RegistryException> end) {
-        if (caller.authenticatedName().isEmpty()) {
+        if (caller.principal().equals(Principal.UNRESTRICTED)
+                || caller.principal().equals(Principal.ANONYMOUS)) {
             return Entry.NONE;
         }
         Open open = new Open(caller, end);
+        anonymous.onOpen(caller);
         all.add(open);
         // The revocation may have come after the authentication.
         open.endIfRevoked();

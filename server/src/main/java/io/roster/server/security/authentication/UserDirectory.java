@@ -40,6 +40,7 @@ public final class UserDirectory {
     private final Map<String, Account> accounts = new HashMap<>();
 
     private @Nullable LdapProvider ldap;
+    private @Nullable Principal anonymous;
     private String fileDigest = "";
     private Accounts durableData = Accounts.NONE;
     private Map<String, Integer> unsavedRemovals = Map.of();
@@ -53,6 +54,7 @@ public final class UserDirectory {
         UserDirectory all = new UserDirectory();
         all.unsavedRemovals = removals;
         all.ldap = ldap;
+        all.anonymous = anonymous;
         all.durableData = durable;
         all.fileDigest = fileDigest;
         all.principals.putAll(principals);
@@ -132,6 +134,16 @@ public final class UserDirectory {
         return principals.putIfAbsent(principal.name(), principal) == null;
     }
 
+    void grantToAnonymous(List<Grant> grants) {
+        anonymous = grants.isEmpty() ? null : new Principal(Principal.ANONYMOUS.name(), grants);
+    }
+
+    /** The principal of clients without credentials; null if they have no grants. */
+    @Nullable
+    Principal anonymous() {
+        return anonymous;
+    }
+
     void useLdap(LdapProvider provider) {
         ldap = provider;
     }
@@ -196,7 +208,7 @@ public final class UserDirectory {
     @Nullable
     Principal current(Principal earlier) {
         if (!earlier.isForeign()) {
-            return find(earlier.name());
+            return earlier.isAnonymous() ? anonymous : find(earlier.name());
         }
         List<Grant> grants = new ArrayList<>();
         boolean hasRule = false;
@@ -259,10 +271,10 @@ public final class UserDirectory {
         return subjects.get(subject);
     }
 
-    /** All accounts, and a principal for each rule of an identity provider. */
+    /** All accounts, the anonymous clients, and a principal for each rule of an identity provider. */
     public Stream<Principal> grantees() {
         return Stream.concat(
-                principals.values().stream(),
+                Stream.concat(principals.values().stream(), Stream.ofNullable(anonymous)),
                 ruleGrants.entrySet().stream().map(rule -> new Principal(rule.getKey(), rule.getValue())));
     }
 

@@ -57,6 +57,7 @@ public record UsersFile(Path path) {
     private record Content(
             @Nullable String tokenKey,
             @Nullable LdapEntry ldap,
+            @Nullable AnonymousEntry anonymous,
             @Nullable List<@Nullable UserEntry> users,
             @Nullable List<@Nullable TokenEntry> tokens,
             @Nullable List<@Nullable CertificateEntry> certificates,
@@ -93,6 +94,13 @@ public record UsersFile(Path path) {
                 Hashing.sha256().hashString(json, StandardCharsets.UTF_8).toString());
         if (content.ldap() != null) {
             directory.useLdap(content.ldap().read(new ProviderReader(this, directory)));
+        }
+        if (content.anonymous() != null) {
+            try {
+                directory.grantToAnonymous(content.anonymous().read(this));
+            } catch (UnusableFileException wrong) {
+                throw wrong.with(lineOf("/anonymous"));
+            }
         }
         forEach("users", content.users(), user -> {
             Principal principal = principal(directory, user.name(), user.grants());

@@ -18,6 +18,18 @@ public sealed interface VerifiedCredential extends Credential {
      */
     Standing standing(String name, UserDirectory directory, Issuers issuers, long wallMs);
 
+    /** That of a client with the anonymous grants. Removing them revokes it. */
+    enum Anonymous implements VerifiedCredential {
+        NO_TOKEN,
+        /** The client has a password, and will use it when its {@link Credentials#PLACEHOLDER} expires. */
+        PLACEHOLDER;
+
+        @Override
+        public Standing standing(String name, UserDirectory directory, Issuers issuers, long wallMs) {
+            return ofEntry(directory.anonymous(), name);
+        }
+    }
+
     /** An API token. */
     record Token(String sha256) implements VerifiedCredential {
         @Override

@@ -12,7 +12,7 @@ public record Caller(Principal principal, String from) {
 
     /** The name of an authenticated principal; empty without credentials, and if authentication is off. */
     public String authenticatedName() {
-        boolean isAuthenticated = !principal.equals(Principal.UNRESTRICTED) && !principal.equals(Principal.ANONYMOUS);
+        boolean isAuthenticated = !principal.equals(Principal.UNRESTRICTED) && !principal.isAnonymous();
         return isAuthenticated ? principal.name() : "";
     }
 }

@@ -21,7 +21,10 @@ public record Principal(String name, List<Grant> grants, List<String> rules, Cre
     public static final Principal UNRESTRICTED =
             new Principal("anybody", List.of(new Grant(Role.OPERATE, Grant.EVERY, "")));
 
-    /** The principal of callers without credentials when authentication is on; may do nothing. */
+    /**
+     * The principal of callers without credentials when authentication is on; may do nothing. On a client route, such a
+     * caller can have this name with the anonymous grants instead.
+     */
     public static final Principal ANONYMOUS = new Principal("nobody", List.of());
 
     /** What people read instead of the stored names of {@link #UNRESTRICTED} and {@link #ANONYMOUS}. */
@@ -59,6 +62,11 @@ public record Principal(String name, List<Grant> grants, List<String> rules, Cre
     /** The provider in a name; empty for a local one. */
     public static String providerOf(String name) {
         return name.substring(0, Math.max(0, name.indexOf('#')));
+    }
+
+    /** Whether it has no credentials although authentication is on. It may have the anonymous grants. */
+    public boolean isAnonymous() {
+        return name.equals(ANONYMOUS.name());
     }
 
     /** Whether an identity provider has authenticated it. */

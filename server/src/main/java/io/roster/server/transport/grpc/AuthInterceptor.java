@@ -17,17 +17,13 @@ import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates the caller of each call by the token in its metadata or the certificate of its connection, and
  * authorizes the call. Only installed when authentication is on. Thread: any.
- *
- * @param ofOpenStreams see {@link ProtectedService}
  */
-record AuthInterceptor(AccessControl access, Permission permission, Set<String> ofOpenStreams)
-        implements ServerInterceptor {
+record AuthInterceptor(AccessControl access, ProtectedService service) implements ServerInterceptor {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -35,7 +31,7 @@ record AuthInterceptor(AccessControl access, Permission permission, Set<String> 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (permission == Permission.NONE) {
+        if (service.permission() == Permission.NONE) {
             return next.startCall(call, headers);
         }
         String method = call.getMethodDescriptor().getFullMethodName();
@@ -44,7 +40,7 @@ record AuthInterceptor(AccessControl access, Permission permission, Set<String> 
             principal = principal(call.getAttributes(), headers, method);
             Caller caller = access.caller(
                     principal, PeerAddress.of(call.getAttributes()).address());
-            access.authorizeCall(caller, permission, method);
+            access.authorizeCall(caller, service.permission(), method);
         } catch (RegistryException refusal) {
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
@@ -59,12 +55,17 @@ record AuthInterceptor(AccessControl access, Permission permission, Set<String> 
 
     private @Nullable Principal principal(Attributes call, Metadata headers, String method) {
         String token = Credentials.bearer(headers.get(AUTHORIZATION));
-        if (token == null) {
+        if (token == null || token.equals(Credentials.PLACEHOLDER)) {
             X509Certificate certificate = Connections.certificate(call.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            return certificate == null ? null : access.authenticator().authenticateCertificate(certificate);
+            Principal certified =
+                    certificate == null ? null : access.authenticator().authenticateCertificate(certificate);
+            return certified == null && service.ofClients().contains(method)
+                    ? access.anonymous().admit(token, PeerAddress.of(call).address())
+                    : certified;
         }
-        Principal outdated =
-                ofOpenStreams.contains(method) ? access.authenticator().outdatedLogin(token) : null;
+        Principal outdated = service.ofOpenStreams().contains(method)
+                ? access.authenticator().outdatedLogin(token)
+                : null;
         return outdated != null
                 ? outdated
                 : access.authenticator()

@@ -155,10 +155,7 @@ public final class GrpcEndpoint implements Http2Server {
         builder.addService(
                 access.isOn()
                         // The last interceptor is called first.
-                        ? ServerInterceptors.intercept(
-                                checked,
-                                limiter,
-                                new AuthInterceptor(access, service.permission(), service.ofOpenStreams()))
+                        ? ServerInterceptors.intercept(checked, limiter, new AuthInterceptor(access, service))
                         : ServerInterceptors.intercept(checked, limiter));
     }
 

@@ -4,10 +4,12 @@ package io.roster.server.transport.http;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.Credentials;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Principal;
+import io.roster.server.security.principal.Role;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
@@ -25,11 +27,14 @@ record AuthFilter(AccessControl access) {
         return access.isOn();
     }
 
-    /** Whether a request has a valid token or certificate, as far as it was read. */
-    boolean isKnown(Exchange exchange) {
-        String token = exchange.api().token(exchange);
+    /** Whether a request has a valid token or certificate, or the anonymous grants, as far as it was read. */
+    boolean isKnown(Exchange exchange, Router.Route route) {
+        String token = token(exchange);
         if (token == null) {
-            return ofCertificate(exchange) != null;
+            return ofCertificate(exchange) != null
+                    || (isOfClient(exchange, route)
+                            && access.anonymous().haveGrants()
+                            && route.api().userPassword(exchange) == null);
         }
         try {
             Principal unused = access.authenticator().authenticateToken(token);
@@ -42,7 +47,7 @@ record AuthFilter(AccessControl access) {
     /** The error for a request that is too long for a caller without valid credentials. */
     HttpError refusal(Exchange exchange, Permission permission) {
         try {
-            String token = exchange.api().token(exchange);
+            String token = token(exchange);
             if (token != null && permission != Permission.NONE && permission != Permission.OPTIONAL) {
                 authenticateToken(exchange, token);
             }
@@ -75,7 +80,7 @@ record AuthFilter(AccessControl access) {
     /** See {@link Router#acceptOutdatedLogin}. Returns false if the route accepts none, or the request has none. */
     private boolean callWithOutdatedLogin(Exchange exchange, Router.Route route) {
         Predicate<Exchange> continues = route.continues();
-        String token = continues != null && access.isOn() ? route.api().token(exchange) : null;
+        String token = continues != null && access.isOn() ? token(exchange) : null;
         Principal outdated = token == null ? null : access.authenticator().outdatedLogin(token);
         if (continues == null || token == null || outdated == null) {
             return false;
@@ -98,9 +103,9 @@ record AuthFilter(AccessControl access) {
         return true;
     }
 
-    /** Wrong credentials count as none: some clients would repeat a refused request without a pause. */
+    /** Wrong credentials get no grants, but no error either: some clients would repeat a refused request without a pause. */
     private void authenticateIfPossible(Exchange exchange, Router.Route route) {
-        String token = route.api().token(exchange);
+        String token = token(exchange);
         HttpApi.UserPassword password = route.api().userPassword(exchange);
         LoginService logins = access.logins();
         if (token == null && password != null && logins != null) {
@@ -111,7 +116,7 @@ record AuthFilter(AccessControl access) {
         }
         Principal principal = null;
         try {
-            principal = token == null ? ofCertificate(exchange) : authenticateToken(exchange, token);
+            principal = token == null ? withoutToken(exchange, route) : authenticateToken(exchange, token);
         } catch (RegistryException refusal) {
             // Recorded in the audit log.
         }
@@ -119,7 +124,7 @@ record AuthFilter(AccessControl access) {
     }
 
     private void authenticate(Exchange exchange, Router.Route route) {
-        String token = route.api().token(exchange);
+        String token = token(exchange);
         HttpApi.UserPassword password = route.api().userPassword(exchange);
         LoginService logins = access.logins();
         if (token != null) {
@@ -129,8 +134,25 @@ record AuthFilter(AccessControl access) {
                     logins.verify(password.user(), password.password(), exchange.host()),
                     principal -> proceed(exchange, route, principal));
         } else {
-            proceed(exchange, route, ofCertificate(exchange));
+            proceed(exchange, route, withoutToken(exchange, route));
         }
+    }
+
+    private static @Nullable String token(Exchange exchange) {
+        String token = exchange.api().token(exchange);
+        return Credentials.PLACEHOLDER.equals(token) ? null : token;
+    }
+
+    private @Nullable Principal withoutToken(Exchange exchange, Router.Route route) {
+        Principal certified = ofCertificate(exchange);
+        return certified == null && isOfClient(exchange, route)
+                ? access.anonymous().admit(route.api().token(exchange), exchange.from())
+                : certified;
+    }
+
+    /** The console calls client routes too, and must ask for a login. */
+    private static boolean isOfClient(Exchange exchange, Router.Route route) {
+        return route.ofClients() != null && !exchange.isFromBrowser();
     }
 
     private @Nullable Principal ofCertificate(Exchange exchange) {
@@ -147,6 +169,11 @@ record AuthFilter(AccessControl access) {
         exchange.authenticated(caller, access.openCalls());
         access.authorizeCall(caller, route.permission(), exchange.action());
         exchange.decode(route);
+        Predicate<Exchange> ofClients = route.ofClients();
+        if (caller.principal().isAnonymous() && ofClients != null && !ofClients.test(exchange)) {
+            // Throws and audits the same rejection as on the other routes of consoles.
+            access.authorizeAny(access.caller(null, exchange.from()), Role.READ, exchange.action());
+        }
         route.call().answer(exchange);
     }
 }

@@ -133,7 +133,7 @@ final class RequestHandler {
         Router.Route route = router().find(exchange.method(), exchange.path());
         exchange.api(route.api());
         exchange.decodeCredentials();
-        if (filter.isKnown(exchange)) {
+        if (filter.isKnown(exchange, route)) {
             return Sender.KNOWN;
         }
         boolean mayFollow = exchange.isForm() && !route.api().credentials().isEmpty();

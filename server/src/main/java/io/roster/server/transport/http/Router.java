@@ -63,6 +63,7 @@ public final class Router {
      * @param isShort whether the call needs only microseconds, so that an event loop may run it
      * @param fromPath the parameters that the path contains
      * @param continues see {@link #acceptOutdatedLogin}; null if the route needs a current login
+     * @param ofClients see {@link #acceptAnonymous}; null if it is no client route
      */
     record Route(
             HttpApi api,
@@ -70,10 +71,11 @@ public final class Router {
             RequestCall call,
             boolean isShort,
             Map<String, String> fromPath,
-            @Nullable Predicate<Exchange> continues) {
+            @Nullable Predicate<Exchange> continues,
+            @Nullable Predicate<Exchange> ofClients) {
 
         Route(HttpApi api, Permission permission, RequestCall call, boolean isShort, Map<String, String> fromPath) {
-            this(api, permission, call, isShort, fromPath, null);
+            this(api, permission, call, isShort, fromPath, null, null);
         }
     }
 
@@ -131,7 +133,40 @@ public final class Router {
         Map<String, Route> methods = Objects.requireNonNull(exact.get(path), path);
         Route route = Objects.requireNonNull(methods.get(method), method);
         methods.put(
-                method, new Route(route.api(), route.permission(), route.call(), route.isShort(), Map.of(), continues));
+                method,
+                new Route(
+                        route.api(),
+                        route.permission(),
+                        route.call(),
+                        route.isShort(),
+                        Map.of(),
+                        continues,
+                        route.ofClients()));
+    }
+
+    /** Makes a route that was added a client route. The anonymous grants count only on these. */
+    public void acceptAnonymous(String method, String path) {
+        acceptAnonymous(method, path, any -> true);
+    }
+
+    /**
+     * The same for a route that also serves consoles.
+     *
+     * @param ofClients whether a decoded request is one that clients send
+     */
+    public void acceptAnonymous(String method, String path, Predicate<Exchange> ofClients) {
+        Map<String, Route> methods = Objects.requireNonNull(exact.get(path), path);
+        Route route = Objects.requireNonNull(methods.get(method), method);
+        methods.put(
+                method,
+                new Route(
+                        route.api(),
+                        route.permission(),
+                        route.call(),
+                        route.isShort(),
+                        Map.of(),
+                        route.continues(),
+                        ofClients));
     }
 
     /** Adds a route for all GET requests whose path has a prefix; the rest of the path becomes a parameter. */
@@ -234,7 +269,8 @@ public final class Router {
     }
 
     private static Route withParameters(Route route, Map<String, String> parameters) {
-        return new Route(route.api(), route.permission(), route.call(), route.isShort(), parameters);
+        return new Route(
+                route.api(), route.permission(), route.call(), route.isShort(), parameters, null, route.ofClients());
     }
 
     /** Unknown paths need the same permission as most known ones, so that they reveal nothing. */

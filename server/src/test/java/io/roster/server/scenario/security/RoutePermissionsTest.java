@@ -4,6 +4,7 @@ package io.roster.server.scenario.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
@@ -31,6 +32,7 @@ import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.fixture.server.SecuredServer;
 import io.roster.server.security.authentication.ApiToken;
+import io.roster.server.security.authentication.UsersText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -197,6 +200,35 @@ class RoutePermissionsTest {
         assertThat(found.remove("roster.v1.Auth/PollDeviceLogin")).isEqualTo(Status.Code.FAILED_PRECONDITION);
         found.keySet().removeAll(OPEN);
         assertThat(found).allSatisfy((method, code) -> assertThat(code).isEqualTo(Status.Code.UNAUTHENTICATED));
+    }
+
+    @Test
+    @Tag("security")
+    void anonymousGrantsOpenOnlyTheCallsOfClients() throws IOException {
+        Map<String, Status.Code> before = walk(server.channel());
+        server.replaceUsers(new UsersText().anonymous("write *"));
+
+        assertThat(Maps.difference(before, walk(server.channel()))
+                        .entriesDiffering()
+                        .keySet())
+                .map(method -> method.substring(method.lastIndexOf('.') + 1))
+                .containsExactlyInAnyOrder(
+                        "AggregatedDiscoveryService/DeltaAggregatedResources",
+                        "AggregatedDiscoveryService/StreamAggregatedResources",
+                        "Config/Acknowledge",
+                        "Config/Delete",
+                        "Config/Get",
+                        "Config/Publish",
+                        "Config/Watch",
+                        "Registry/Connect",
+                        "Registry/DeregisterInstance",
+                        "Registry/GetService",
+                        "Registry/Heartbeat",
+                        "Registry/ListInstances",
+                        "Registry/ListServices",
+                        "Registry/RegisterInstance",
+                        "Registry/Watch");
+        unknownCredentialsAreRefused();
     }
 
     @Test

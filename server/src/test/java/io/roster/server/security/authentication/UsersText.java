@@ -27,6 +27,13 @@ public final class UsersText {
     private final List<String> certificates = new ArrayList<>();
     private final List<String> issuers = new ArrayList<>();
 
+    private String anonymous = "";
+
+    public UsersText anonymous(String... grants) {
+        anonymous = "\"anonymous\":{" + grants(grants) + "},";
+        return this;
+    }
+
     /** Adds a user whose password is {@code secret}. */
     public UsersText user(String name, String... grants) {
         users.add(entry(name, "password", SECRET, grants));
@@ -57,8 +64,12 @@ public final class UsersText {
         return this;
     }
 
-    /** Each grant has the form {@code role namespace [prefix] [+secrets]}; a prefix with a slash is one of configurations. */
     private static String entry(String name, String key, String value, String... grants) {
+        return "{\"name\":\"%s\",\"%s\":\"%s\",%s}".formatted(name, key, value, grants(grants));
+    }
+
+    /** Each grant has the form {@code role namespace [prefix] [+secrets]}; a prefix with a slash is one of configurations. */
+    private static String grants(String... grants) {
         List<String> given = new ArrayList<>();
         for (String grant : grants) {
             String[] words = grant.replace(" +secrets", "").split(" ", -1);
@@ -66,8 +77,7 @@ public final class UsersText {
                     + (grant.endsWith(" +secrets") ? ",\"secrets\":true" : "")
                     + (words.length > 2 ? ",\"" + kind(words[2]) + "\":\"" + words[2] + "\"" : "") + "}");
         }
-        return "{\"name\":\"" + name + "\",\"" + key + "\":\"" + value + "\",\"grants\":[" + String.join(",", given)
-                + "]}";
+        return "\"grants\":[" + String.join(",", given) + "]";
     }
 
     private static String kind(String prefix) {
@@ -76,7 +86,7 @@ public final class UsersText {
 
     @Override
     public String toString() {
-        return "{\"users\":[" + String.join(",", users) + "],\"tokens\":[" + String.join(",", tokens)
+        return "{" + anonymous + "\"users\":[" + String.join(",", users) + "],\"tokens\":[" + String.join(",", tokens)
                 + "],\"certificates\":[" + String.join(",", certificates)
                 + (issuers.isEmpty() ? "" : "],\"issuers\":[" + String.join(",", issuers)) + "]}";
     }

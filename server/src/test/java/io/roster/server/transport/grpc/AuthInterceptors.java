@@ -13,9 +13,7 @@ public final class AuthInterceptors {
 
     public static ServerServiceDefinition before(ProtectedService service, AccessControl access) {
         return access.isOn()
-                ? ServerInterceptors.intercept(
-                        service.definition(),
-                        new AuthInterceptor(access, service.permission(), service.ofOpenStreams()))
+                ? ServerInterceptors.intercept(service.definition(), new AuthInterceptor(access, service))
                 : service.definition();
     }
 }

@@ -306,6 +306,9 @@ final class NacosSession implements OutboundStream {
         if (refused != null && !isReplaced && refused.mayBeRenewed(nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat the requests that were rejected because of its token");
         }
+        if (!isReplaced && logins.mayHaveLoggedIn(parts.access().anonymous(), nowMs)) {
+            askToReconnect(null, leavingMs(), "it must repeat its anonymous requests with its login");
+        }
         if (parts.clients().reconnects().isIsolated()
                 && !isReplaced
                 && isJavaClient()

@@ -11,7 +11,9 @@ import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Request;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.Credentials;
 import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.grpc.CallerAttributes;
@@ -40,6 +42,21 @@ final class RequestDispatcher {
 
     /** Requests with which a listener gets a change. They may have the outdated token of their connection. */
     private static final Set<String> OF_LISTENERS = Set.of("ConfigBatchListenRequest", "ConfigQueryRequest");
+
+    /** Requests that accept the anonymous grants. A health check never has a token, and needs no grant. */
+    private static final Set<String> OF_CLIENTS = Set.of(
+            "InstanceRequest",
+            "BatchInstanceRequest",
+            "PersistentInstanceRequest",
+            "ServiceQueryRequest",
+            "SubscribeServiceRequest",
+            "ServiceListRequest",
+            "NamingFuzzyWatchRequest",
+            "ConfigQueryRequest",
+            "ConfigPublishRequest",
+            "ConfigRemoveRequest",
+            "ConfigBatchListenRequest",
+            "ConfigFuzzyWatchRequest");
 
     private final Registry registry;
     private final AccessControl access;
@@ -170,8 +187,8 @@ final class RequestDispatcher {
         String from = connection.peer().address();
         Caller caller;
         try {
-            caller = token.isEmpty()
-                    ? CallerAttributes.of(access, call)
+            caller = token.isEmpty() || token.equals(Credentials.PLACEHOLDER)
+                    ? withoutToken(session, call, request)
                     : access.caller(access.authenticator().authenticateToken(token, from, request.type()), from);
         } catch (RegistryException invalidToken) {
             if (REPEATED.contains(request.type())) {
@@ -183,5 +200,17 @@ final class RequestDispatcher {
             session.configs().onNewLogin();
         }
         return caller;
+    }
+
+    private Caller withoutToken(NacosSession session, Attributes call, InboundPayload request) {
+        Caller ofCall = CallerAttributes.of(access, call);
+        if (!ofCall.principal().isAnonymous() || !OF_CLIENTS.contains(request.type())) {
+            return ofCall;
+        }
+        Principal granted = access.anonymous().admit(request.accessToken(), ofCall.from());
+        if (granted == null && !request.accessToken().isEmpty() && REPEATED.contains(request.type())) {
+            session.onRefused(request.accessToken());
+        }
+        return access.caller(granted, ofCall.from());
     }
 }

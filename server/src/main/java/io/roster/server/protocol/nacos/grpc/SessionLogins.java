@@ -5,8 +5,10 @@ package io.roster.server.protocol.nacos.grpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.authentication.AnonymousClients;
 import io.roster.server.security.authentication.OpenCalls;
 import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Principal;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,10 @@ final class SessionLogins {
     private final List<Login> logins = new ArrayList<>(1);
     private boolean isClosed;
 
-    /** @param token empty for a certificate */
+    /** See {@link #mayHaveLoggedIn}. */
+    private long loginDueMs = Long.MAX_VALUE;
+
+    /** @param token empty or the placeholder for a certificate, and for the anonymous grants */
     private record Login(String token, Caller caller, OpenCalls.Entry entry) {}
 
     /** @param end ends the connection, on any thread */
@@ -43,8 +48,8 @@ final class SessionLogins {
      * @throws RegistryException RESOURCE_EXHAUSTED if the connection has too many users
      */
     boolean onAuthenticated(String token, Caller caller) {
-        String user = caller.authenticatedName();
-        if (isClosed || user.isEmpty()) {
+        String user = caller.principal().name();
+        if (isClosed || caller.principal().equals(Principal.ANONYMOUS)) {
             return false;
         }
         for (int i = 0; i < logins.size(); i++) {
@@ -74,6 +79,20 @@ final class SessionLogins {
                 .map(Login::caller)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Whether the connection has used the anonymous grants, but its client may have a real token by now. An idle client
+     * shows that token only on its next connection, and its subscriptions stay anonymous until then.
+     */
+    boolean mayHaveLoggedIn(AnonymousClients anonymous, long nowMs) {
+        for (Login login : logins) {
+            if (login.caller().principal().isAnonymous()
+                    && (logins.size() > 1 || !login.token().isEmpty())) {
+                loginDueMs = Math.min(loginDueMs, nowMs + anonymous.loginWaitMs());
+            }
+        }
+        return nowMs >= loginDueMs;
     }
 
     void close() {

@@ -35,6 +35,7 @@ public final class NacosHttpApi implements AutoCloseable {
     /** Adds all other routes. */
     public void addRoutes(Router router) {
         others.get().forEach(routes -> routes.addTo(router, contextPath));
+        ClientRoutes.markIn(router, contextPath);
         // Nacos answers unknown paths of these two APIs in this way.
         for (String base : new String[] {"/v1/ns", "/v2/ns"}) {
             router.unknownBelow(

@@ -4,7 +4,6 @@ package io.roster.server.protocol.roster.http;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
-import io.roster.server.security.principal.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.transport.http.Router;
 import java.util.List;
@@ -22,17 +21,23 @@ public final class HttpCalls {
         for (ProtectedService service : services) {
             for (ServerMethodDefinition<?, ?> method : service.definition().getMethods()) {
                 if (method.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
-                    add(router, service.permission(), new HttpMethod<>(method));
+                    add(router, service, new HttpMethod<>(method));
                 }
             }
         }
     }
 
-    private static void add(Router router, Permission permission, HttpMethod<?, ?> method) {
+    private static void add(Router router, ProtectedService service, HttpMethod<?, ?> method) {
         String path = '/' + method.name();
-        router.add("POST", path, MessageApi.INSTANCE, permission, method::answerPost);
+        router.add("POST", path, MessageApi.INSTANCE, service.permission(), method::answerPost);
         if (method.isSafe()) {
-            router.add("GET", path, MessageApi.INSTANCE, permission, method::answerGet);
+            router.add("GET", path, MessageApi.INSTANCE, service.permission(), method::answerGet);
+        }
+        if (service.ofClients().contains(method.name())) {
+            router.acceptAnonymous("POST", path);
+            if (method.isSafe()) {
+                router.acceptAnonymous("GET", path);
+            }
         }
     }
 }

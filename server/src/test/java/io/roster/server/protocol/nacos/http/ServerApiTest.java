@@ -180,7 +180,7 @@ class ServerApiTest {
         HttpServer.Answer answer = server.call("POST", path + "?username=nacos", "password=nacos");
 
         assertThat(answer.json().get("accessToken").asText()).isNotEmpty();
-        assertThat(answer.json().get("tokenTtl").asInt()).isEqualTo(18_000);
+        assertThat(answer.json().get("tokenTtl").asInt()).isEqualTo(10);
         assertThat(answer.json().get("username").asText()).isEqualTo("nacos");
         assertThat(answer.whole().headers().firstValue("Authorization")).isPresent();
     }

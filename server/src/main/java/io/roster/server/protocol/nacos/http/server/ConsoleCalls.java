@@ -9,6 +9,7 @@ import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.authentication.Credentials;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.transport.http.Exchange;
 import java.util.concurrent.CompletionException;
@@ -18,10 +19,8 @@ import java.util.function.Supplier;
 /** The endpoints for consoles and deployments beside the naming APIs: readiness and login. Thread: any. */
 final class ConsoleCalls {
 
-    /** The token of a server without authentication, as in Nacos. */
-    private static final String NO_TOKEN = "AUTH_DISABLED";
-
-    private static final int NO_TOKEN_TTL_SECONDS = 18_000;
+    /** Most clients log in again only when their token expires, and must do so soon after authentication is turned on. */
+    private static final int PLACEHOLDER_TTL_SECONDS = 10;
 
     /** After this time another login attempt is allowed, whatever the number of failed ones. */
     private static final String RETRY_AFTER_SECONDS = "6";
@@ -53,7 +52,7 @@ final class ConsoleCalls {
         LoginService logins = access.logins();
         String user = exchange.parameters().text("username", "");
         if (logins == null) {
-            answer(exchange, new Token(NO_TOKEN, NO_TOKEN_TTL_SECONDS, true, user));
+            answer(exchange, new Token(Credentials.PLACEHOLDER, PLACEHOLDER_TTL_SECONDS, true, user));
             return;
         }
         String password = exchange.parameters().values().getOrDefault("password", "");
