@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * start ID PORT,PORT,... PINNED [IP PORT [CHECK]]    starts a client in the background; see {@link Client.Task}
  * deregister ID                                      prints "deregistered ID", or "failed" and the command
  * close ID
+ * login USER PASSWORD                                for the clients that start later; only Nacos
  *
  * list ID IP*WEIGHT,...                              printed for each list that a client gets
  * config ID CONTENT                                  printed for each content
@@ -30,6 +31,10 @@ final class ClientHost implements AutoCloseable {
     ClientHost(ExternalProgram program) {
         this.program = program;
         program.onLine(this::read);
+    }
+
+    void useLogin(String user, String password) {
+        program.writeLine("login " + user + ' ' + password);
     }
 
     Client start(Client.Task task) {

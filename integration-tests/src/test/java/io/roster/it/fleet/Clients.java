@@ -53,12 +53,17 @@ final class Clients {
     }
 
     private static ExternalProgram nacos(NacosVersion version) {
+        return nacosWith(version.jars());
+    }
+
+    /** @param jars a directory, relative to the build directory */
+    static ExternalProgram nacosWith(String jars) {
         return ExternalProgram.java(
                 List.of(
                         "-Dcom.alibaba.nacos.client.naming.local.ip=127.0.0.1",
                         "-Dcom.alibaba.nacos.client.local.ip=127.0.0.1"),
                 "test-classes",
-                version.jars(),
+                jars,
                 NacosClientsProgram.class.getName());
     }
 

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link ClientHost} of the Nacos client for Java. It uses only the JDK, and runs with versions 1.4 and 2.x. */
+/** The {@link ClientHost} of the Nacos client for Java. It uses only the JDK, and runs with versions 1.x and 2.x. */
 final class NacosClientsProgram {
 
     private final String id;
@@ -39,11 +39,12 @@ final class NacosClientsProgram {
     /** Guarded by this. */
     private boolean hasList;
 
-    private NacosClientsProgram(String[] words) throws Exception {
+    private NacosClientsProgram(String[] words, Map<String, String> login) throws Exception {
         id = words[1];
         ports = List.of(words[2].split(",", -1));
         isPinned = Boolean.parseBoolean(words[3]);
         settings.setProperty("serverAddr", "127.0.0.1:" + String.join(",127.0.0.1:", ports));
+        settings.putAll(login);
         naming = connect();
         configs = NacosFactory.createConfigService(settings);
         if (words.length > 4) {
@@ -65,11 +66,17 @@ final class NacosClientsProgram {
     public static void main(String[] arguments) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         Map<String, Future<NacosClientsProgram>> clients = new HashMap<>();
+        Map<String, String> nextLogin = Map.of();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ", -1);
-            Future<NacosClientsProgram> client =
-                    clients.computeIfAbsent(words[1], id -> threads.submit(() -> new NacosClientsProgram(words)));
+            if (words[0].equals("login")) {
+                nextLogin = Map.of("username", words[1], "password", words[2]);
+                continue;
+            }
+            Map<String, String> login = nextLogin;
+            Future<NacosClientsProgram> client = clients.computeIfAbsent(
+                    words[1], id -> threads.submit(() -> new NacosClientsProgram(words, login)));
             if (clients.size() == 1) {
                 // Nacos loads its plugins for the first client, which fails if another one starts meanwhile.
                 client.get();

@@ -38,7 +38,7 @@ public final class Api {
     }
 
     /** The same API for another user. */
-    Api as(String otherToken) {
+    public Api as(String otherToken) {
         return new Api(url, otherToken);
     }
 
