@@ -63,9 +63,10 @@ final class OverriddenReplicas {
         return replica != null && SourceReplicas.hasSameValues(replica.registered, copy);
     }
 
-    boolean isOverridden(InstanceKey key) {
+    /** A disabled replica does not show whether an override disables it too. */
+    boolean mayBeOverridden(InstanceKey key) {
         Replica replica = replicas.get(key);
-        return replica != null && replica.isOverridden;
+        return replica != null && (replica.isOverridden || !replica.registered.isEnabled());
     }
 
     /** Takes over a replica of an earlier run that the source shows as it is wanted. */
@@ -105,13 +106,13 @@ final class OverriddenReplicas {
         }
         boolean wasOverridden = replica.isOverridden;
         replica.isOverridden |= !isSame || shown.metadata().containsKey(MigrationMarks.OVERRIDE);
-        boolean isChanged = !wasOverridden
+        boolean isChanged = replica.isOverridden != wasOverridden
                 || replica.shown == null
                 || !SourceReplicas.hasSameValues(shown, replica.shown)
                 || (replica.wasDoubled && !isDoubled);
         replica.shown = shown;
         replica.wasDoubled = isDoubled;
-        return replica.isOverridden && isChanged;
+        return isChanged && mayBeOverridden(shown.key());
     }
 
     /** Whether the source shows another lease than the one that was last registered. */

@@ -219,7 +219,7 @@ final class OverrideSync {
         } else if (!isHere) {
             originals.put(key, mark.remove(shown));
         }
-        boolean isMoving = !isHere && synchronizer.bridgedUntilMs(key) != 0;
+        boolean isMoving = !isHere && synchronizer.isMoving(key);
         if (isMoving || tracked.containsKey(key) || mayHaveOverride(claim, shown, replica)) {
             merge(
                     source,

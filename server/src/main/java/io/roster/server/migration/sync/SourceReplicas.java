@@ -198,7 +198,7 @@ public final class SourceReplicas {
             if (isRemoval) {
                 remove(source, copy);
             } else {
-                boolean isOverridden = overridden.isOverridden(copy.key());
+                boolean isOverridden = overridden.mayBeOverridden(copy.key());
                 Instance leased =
                         MigrationMarks.withLongLease(copy, isOverridden ? 1 + Math.floorMod(nowMs, 99_991) : 0);
                 source.writer().register(service, leased);
@@ -256,7 +256,7 @@ public final class SourceReplicas {
             renewalsMs.put(copy.key(), nowMs + RENEW_MS);
             // A heartbeat would make it healthy.
             if (!copy.isHealthy()
-                    || overridden.isOverridden(copy.key())
+                    || overridden.mayBeOverridden(copy.key())
                     || !source.writer().renew(service, copy.key())) {
                 write(source, copy, false, nowMs);
             }

@@ -376,7 +376,8 @@ public final class Synchronizer implements SourceReader.Listener {
 
     /** The same migration has other bridges, or may write now. */
     synchronized void onPlan(MovePlan next) {
-        boolean hasOtherBridges = !next.getBridgesMap().equals(plan.getBridgesMap());
+        boolean hasOtherBridges = !next.getBridgesMap().equals(plan.getBridgesMap())
+                || next.getExpectedUntilMs() != plan.getExpectedUntilMs();
         boolean hasOtherAccess = next.getReadOnly() != plan.getReadOnly();
         plan = next;
         if (hasOtherAccess) {
@@ -387,7 +388,7 @@ public final class Synchronizer implements SourceReader.Listener {
         if (hasOtherBridges) {
             List<InstanceSync> concerned = services.entrySet().stream()
                     .filter(each -> registry.snapshot(each.getKey()).all().instances().stream()
-                            .anyMatch(instance -> bridgedUntilMs(instance.key()) != 0))
+                            .anyMatch(instance -> isMoving(instance.key())))
                     .map(Map.Entry::getValue)
                     .toList();
             bridging = Map.entry(next.getVersion(), concerned);
@@ -528,6 +529,12 @@ public final class Synchronizer implements SourceReader.Listener {
     public boolean has(String namespace) {
         return plan.getSource().getNamespacesCount() == 0
                 || plan.getSource().getNamespacesList().contains(namespace);
+    }
+
+    /** Whether an operator has announced that the client of an instance switches. HTTP clients do so without a bridge. */
+    boolean isMoving(InstanceKey key) {
+        long untilMs = plan.getExpectedUntilMs();
+        return bridgedUntilMs(key) != 0 || (untilMs != 0 && !shared.times().isOver(untilMs));
     }
 
     /** 0 if it has no bridge now. */

@@ -4,6 +4,7 @@ package io.roster.server.migration.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
@@ -13,6 +14,8 @@ import io.roster.server.migration.source.SourceReader;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replicas of a migration leave the overrides in Nacos as they are. */
 class OverriddenReplicasTest {
@@ -38,15 +41,18 @@ class OverriddenReplicasTest {
         assertThat(nacos.list()).containsExactly(ORIGINAL.withWeight(0));
     }
 
-    @Test
-    void anOverrideSurvivesTheDepartureOfItsClient() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOverrideSurvivesTheDepartureOfItsClient(boolean isDrained) throws IOException {
+        Map<InstanceKey, Instance> wanted = Maps.transformValues(WANTED, each -> each.withEnabled(!isDrained));
         nacos.connect(ORIGINAL);
         nacos.put(false, 1, Map.of());
-        run(5, WANTED);
+        run(5, wanted);
 
         nacos.disconnect();
-        run(1, WANTED);
+        run(1, wanted);
         nacos.expire();
+        run(1, WANTED);
 
         assertThat(nacos.list()).extracting(Instance::isEnabled).containsExactly(false);
     }
