@@ -57,8 +57,9 @@ function Checked({ status: { source, check, readOnly }, act }) {
 
 function Finish({ status, act }) {
   const isUnknown = status.clientsThereUnknown || status.clientsHereUnknown || status.usageUnknown;
-  return html`<${Action} namespace=${null} question=${t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove', { requiresComparison: true })}>${t('Finish')}<//>
-    ${isUnknown && html`<${Action} namespace=${null} question=${t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
+  const warning = status.finishWarning ? `${t('Before you finish: {0}.', fromServer(status.finishWarning, status.codedFinishWarning))} ` : '';
+  return html`<${Action} namespace=${null} question=${warning + t('Syncing stops, and the replicated instances are removed.')} run=${() => act('FinishMove', { requiresComparison: true })}>${t('Finish')}<//>
+    ${isUnknown && !(status.sourceStopped && status.sourceCanStop) && html`<${Action} namespace=${null} question=${warning + t('Syncing stops even if the registries differ or both have clients.')} run=${() => act('FinishMove', { force: true })}>${t('Force finish')}<//>`}`;
 }
 
 function ReadOnly({ status, act }) {
@@ -102,9 +103,10 @@ function Clients({ status, act }) {
   const asked = [count(sending?.asked), count(sending?.clients)];
   const send = (back) => () => act('SendClients', { back });
   const sendService = ({ name, namespace, group }) => act('SendClients', { service: { name, namespace, group } });
+  const warning = status.equalMs === undefined ? `${t('The registries may differ, so clients can get other instances or configurations after they switch.')} ` : '';
   const slowly = t('Clients are redirected in batches. The cut-over stops if an instance does not re-register.');
   return html`<section class="card"><h2>${t('Clients')}</h2>
-    ${sending && html`<p role="status">${sending.back ? t('Asked {0} of {1} {1|client|clients} to return to the source registry.', ...asked) : t('Asked {0} of {1} {1|client|clients} to cut over.', ...asked)}
+    ${sending && html`<p role="status">${!sending.running && `${t('Last cut-over:')} `}${sending.back ? t('Asked {0} of {1} {1|client|clients} to return to the source registry.', ...asked) : t('Asked {0} of {1} {1|client|clients} to cut over.', ...asked)}
       ${number(sending.stayed) > 0 && ` ${t('Not cut over: {0}.', count(sending.stayed))}`}
       ${number(sending.unable) > 0 && ` ${t('{0} more cannot be redirected.', count(sending.unable))}`}
       ${sending.problem && html` <span class="bad">${fromServer(sending.problem, sending.codedProblem)}</span>`}</p>`}
@@ -115,10 +117,21 @@ function Clients({ status, act }) {
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" /></label>
     <//>
     <p class="row"><${Action} namespace=${null} question=${slowly} disabled=${sending?.running} run=${send(false)}>${t('Cut over all clients')}<//>
-      <${Action} namespace=${null} question=${slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
+      <${Action} namespace=${null} question=${warning + slowly} disabled=${sending?.running} run=${send(true)}>${t('Roll back cut-over')}<//>
       <${Action} disabled=${!sending?.running} run=${() => act('StopSending')}>${t('Stop cut-over')}<//>
-      <${Action} namespace=${null} question=${t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
+      <${Action} namespace=${null} question=${warning + t('For ten minutes, instances stay listed while their clients cut over by themselves.')} run=${() => act('ExpectClients', { minutes: 10 })}>${t('Prepare DNS cut-over')}<//>
       <${Finish} status=${status} act=${act} /></p></section>`;
+}
+
+function Remaining({ status }) {
+  const caption = status.sending?.back ? t('Remaining clients here') : t('Remaining clients in the source registry');
+  return html`<section class="card"><h2>${caption}</h2>
+    <${Table} caption=${caption} rows=${status.remainingClients.map((each, key) => ({ ...each, key }))} empty="" columns=${[
+      [t('Client'), (row) => row.id],
+      [t('Address'), (row) => row.address],
+      [t('Version'), (row) => row.version],
+      [t('Cannot be redirected because'), (row) => row.reason && fromServer(row.reason, row.codedReason)],
+    ]} /></section>`;
 }
 
 function Running({ status, act }) {
@@ -143,7 +156,8 @@ function Running({ status, act }) {
     ]} /></section>
     ${status.differences?.length > 0 && html`<${Held} />`}
     <${status.readOnly ? ReadOnly : Clients} status=${status} act=${act} />
-    <${Findings} caption=${t('Differences')} findings=${status.differences} empty=${t('There are none.')} />`;
+    <${Findings} caption=${t('Differences')} findings=${[...status.differences ?? [], ...status.notes ?? []]} empty=${t('There are none.')} />
+    ${!status.readOnly && status.remainingClients?.length > 0 && html`<${Remaining} status=${status} />`}`;
 }
 
 export function Move() {
@@ -153,6 +167,7 @@ export function Move() {
   return html`<div class="head"><h1>${t('Migration')}</h1><${Scope} namespace=${null} /></div><${Failure} error=${error} />
     ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem, status.codedProblem)}</div>`}
     ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
+    ${status?.nextStep && html`<p>${t('Next: {0}', fromServer(status.nextStep, status.codedNextStep))}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}
     ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check is running.')}</p>`}
     ${state === 'STATE_CHECKED' && html`<${Checked} status=${status} act=${act} />`}

@@ -223,6 +223,8 @@ final class Features {
                 commands,
                 data.commands().drains(),
                 base.node().clients(),
+                base.node().fanouts(),
+                parts.configs.listeningClients,
                 base.node().startupGrace(),
                 parts.configs.store,
                 parts.configs.secretChecks,

@@ -193,7 +193,8 @@ class MoveIT {
                         .toString());
         Map<String, String> admin = Map.of("ROSTER_USER", "admin", "ROSTER_PASSWORD", Secured.PASSWORD);
         assertThat(run("move check nacos://" + there, admin).output())
-                .contains("Roster requires a login, but the clients of the source may have no credentials");
+                .contains(
+                        "Roster requires a login, but the clients of the source may have no credentials", "anonymous");
         run("move start", admin);
         await().atMost(Timeouts.PROCESS)
                 .pollInSameThread()

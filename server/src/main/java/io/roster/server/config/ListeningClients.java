@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
@@ -217,6 +219,23 @@ public final class ListeningClients implements ConfigListener {
                 found.put(listening.client(), key.dataId() + (byPrefix.containsKey(waiter) ? "*" : ""));
             }
         });
+        return found;
+    }
+
+    /** The namespaces in which each connection listens, by its trusted {@code ip:port}. Not for an event loop. */
+    public SetMultimap<String, String> namespacesByConnection() {
+        Map<Waiter, Map<String, ConfigKey>> samples = new HashMap<>();
+        BiConsumer<Waiter, ConfigKey> add = (waiter, key) ->
+                samples.computeIfAbsent(waiter, first -> new HashMap<>()).put(key.namespace(), key);
+        byKey.forEach((key, waiters) -> waiters.keySet().forEach(waiter -> add.accept(waiter, key)));
+        byPrefix.keySet().forEach(waiter -> waiter.selectors().forEach(key -> add.accept(waiter, key)));
+        SetMultimap<String, String> found = HashMultimap.create();
+        samples.forEach((waiter, keys) -> keys.forEach((namespace, key) -> {
+            ListeningClient listening = waiter.describe(key, "");
+            if (listening != null) {
+                found.put(listening.hosts().trusted() + ':' + listening.port(), namespace);
+            }
+        }));
         return found;
     }
 

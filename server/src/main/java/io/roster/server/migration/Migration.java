@@ -16,6 +16,7 @@ import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.journal.ChangeJournal;
@@ -30,7 +31,9 @@ import io.roster.server.migration.operator.HeldChangeCalls;
 import io.roster.server.migration.operator.LocalAddresses;
 import io.roster.server.migration.operator.MigrationCalls;
 import io.roster.server.migration.operator.MigrationOperations;
+import io.roster.server.migration.operator.SelectedClients;
 import io.roster.server.migration.operator.SourceChecker;
+import io.roster.server.migration.operator.SourceObserver;
 import io.roster.server.migration.operator.StatusReader;
 import io.roster.server.migration.operator.WriteEnabling;
 import io.roster.server.migration.operator.WriteLogCalls;
@@ -45,6 +48,7 @@ import io.roster.server.migration.sync.Synchronizer;
 import io.roster.server.migration.writelog.LoggedWriter;
 import io.roster.server.migration.writelog.SourceWrites;
 import io.roster.server.migration.writelog.WriteLog;
+import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.storage.raft.DurableDrains;
@@ -95,6 +99,8 @@ public final class Migration implements Feature {
             CommandExecutor executor,
             DurableDrains drains,
             ClientManager clients,
+            Fanouts fanouts,
+            ListeningClients listeners,
             StartupGrace startupGrace,
             ConfigStore configs,
             SecretChecks secretChecks,
@@ -110,7 +116,7 @@ public final class Migration implements Feature {
         LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains);
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
         LocalNamespaces localNamespaces = new LocalNamespaces(namespaces, registry, configs, journal, access.audit());
-        LocalClients localClients = new LocalClients(clients, startupGrace, redirector);
+        LocalClients localClients = new LocalClients(clients, fanouts, listeners, startupGrace, redirector);
         WriteLog writeLog = new WriteLog(directory, members::wallClockMs);
         SourceConnector connector = new SourceConnector(
                 LoggedWriter.around(openers(workers), writeLog),
@@ -129,6 +135,9 @@ public final class Migration implements Feature {
                 access,
                 members,
                 workers);
+        SelectedClients selected = new SelectedClients(this::runner, registry);
+        StatusReader reader = new StatusReader(this::runner, selected, registry, members);
+        SourceObserver observer = new SourceObserver(this::runner, reader, selected, registry, workers);
         Lane planAnswers = workers.open(PLAN_ANSWERS);
         // Another member may ask at once. The lock lets its question wait until a runner can be created.
         synchronized (this) {
@@ -146,19 +155,19 @@ public final class Migration implements Feature {
                     workers,
                     question,
                     file,
-                    newSynchronizer);
+                    newSynchronizer,
+                    observer::onSecond);
         }
 
-        StatusReader reader = new StatusReader(this::runner, registry, members);
         LocalAddresses addresses = new LocalAddresses(members, mainPort);
         SourceChecker checker =
                 new SourceChecker(connector, registry, localServices, localConfigs, localNamespaces, access);
-        FinishChecker finishChecker = new FinishChecker(registry, localConfigs);
+        FinishChecker finishChecker = new FinishChecker(selected, registry, localConfigs);
         MigrationOperations operations = new MigrationOperations(
                 this::runner, reader, addresses, connector, checker, finishChecker, registry, members, workers);
         WriteEnabling writeEnabling = new WriteEnabling(this::runner, reader, connector, checker, journal);
-        CutOver cutOver =
-                new CutOver(this::runner, reader, addresses, connector, registry, localServices, members, workers);
+        CutOver cutOver = new CutOver(
+                this::runner, reader, selected, addresses, connector, registry, localServices, members, workers);
         SourceWrites writes = new SourceWrites(writeLog, () -> runner().shared().joinedMs(), members.others(), workers);
         HeldChanges held = new HeldChanges(this::runner, members.others(), workers);
 

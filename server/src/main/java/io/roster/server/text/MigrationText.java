@@ -53,7 +53,8 @@ public enum MigrationText implements Template {
     CANNOT_BE_COUNTED("they cannot be counted or redirected: {0}"),
     LOGIN_ONLY_THERE("no users are copied, because authentication is off in Roster. To turn it on, start Roster"
             + " with --users"),
-    LOGIN_ONLY_HERE("Roster requires a login, but the clients of the source may have no credentials"),
+    LOGIN_ONLY_HERE("Roster requires a login, but the clients of the source may have no credentials. To accept them,"
+            + " the users file needs the entry anonymous; see security.md#clients-without-credentials"),
     SOURCE_TOKENS_REJECTED("Roster rejects the tokens of the source, so clients must log in again. To avoid"
             + " that, start Roster with the source's key in --token-key, and --nacos-tokens=true"),
     PERMISSION_NOT_COPIED("this permission is not copied to Roster: {0}"),
@@ -99,6 +100,48 @@ public enum MigrationText implements Template {
     WORKER_SILENT("a member of the cluster does not respond"),
     SOURCE_UNREACHABLE("this server cannot reach the source registry"),
     CLIENTS_NOT_LISTED("the source cannot list its clients"),
+    NO_NAMESPACE_FOUND("no namespace was found. Name the namespaces with --only, such as --only public, or"
+            + " use an account that may list them"),
+    SOURCE_NEEDS_ACCOUNT("it needs a login, even if its clients do not. Name an account with --source-user" + " ({0})"),
+    SERVICE_NOT_MIGRATED("the migration has no service {0}"),
+    WITH_LIKELY_NAME("{0}. Did you mean {1}?"),
+    CLIENTS_BEING_READ("their namespaces are still being read"),
+    CLIENT_IGNORES_REDIRECTS("its protocol or library does not support redirects"),
+    CLIENT_NAMESPACE_UNKNOWN("the source does not reveal its namespace"),
+    CLIENT_USES_OTHER_NAMESPACE("it also uses the namespace {0}, which is not migrated"),
+    CLIENT_UNSERVED("it uses {0}, which Roster does not serve"),
+    SOURCE_STILL_REACHABLE("the source registry is still reachable. After the finish, a client with both"
+            + " addresses can reconnect to the abandoned registry, and get empty instance lists"
+            + " and old configurations. Finish only if each client can reach just one registry"),
+    SOURCE_STOPPED_EARLY("the source registry became unreachable before Roster saw it without clients and"
+            + " differences. Start it again and follow roster migrate status, or finish anyway"
+            + " with --force"),
+    NEXT_FIX_PROBLEMS("fix the problems, and repeat roster migrate check"),
+    NEXT_START("roster migrate start{0} (do not give clients Roster's address yet)"),
+    NEXT_WAIT("keep both registries running, and repeat roster migrate status"),
+    NEXT_ENABLE_WRITES("roster migrate enable-writes (back up the source first, and do not give clients"
+            + " Roster's address yet)"),
+    NEXT_RESOLVE_DIFFERENCES("resolve the differences, and keep both registries running"),
+    NEXT_CUT_OVER("add Roster's address to the gRPC clients, and then run roster migrate clients" + " --all"),
+    NEXT_SWITCH_OTHERS("run roster migrate clients --expect 2, and point the remaining clients at Roster,"
+            + " except those that need the source"),
+    NEXT_CHECK_CLIENTS("cut the clients over, and check yourself that none can reach the source. Then run"
+            + " roster migrate finish, with --force if something is still unknown"),
+    NEXT_REMOVE_SOURCE("remove the source's address from the migrated clients, block it for them, or stop"
+            + " the source if nothing else uses it. Then run roster migrate finish"),
+    NEXT_FINISH("if you have stopped the source permanently, run roster migrate finish"),
+    NEXT_RESTORE_SOURCE("make the source reachable again, because clients or data may still depend on it"),
+    NEXT_COMPLETE_ROLLBACK("complete the rollback with roster migrate back, and with roster migrate clients"
+            + " --expect 2 for clients that cannot be redirected. To cut over again instead, run"
+            + " roster migrate clients --all"),
+    NEXT_REMOVE_ROSTER("remove Roster's address from the clients or block it for them, and then run roster"
+            + " migrate finish. To cut over again instead, run roster migrate clients --all"),
+    NEXT_KEEP_APART("make sure that no client can reach both registries"),
+    NEXT_KEEP_SOURCE_STOPPED("keep the source stopped as long as any client has its address"),
+    NEXT_RETIRE_SOURCE(
+            "make sure that the migrated clients cannot reach the source, and stop it if" + " nothing else uses it"),
+    NEXT_RETIRE_ROSTER(
+            "make sure that the source's clients cannot reach Roster, and stop Roster if" + " nothing else uses it"),
     SENDER_ENDED("the server that ran the cut-over has stopped or crashed"),
     SENDING_STOPPED("an operator has stopped it"),
     SENDING_ALREADY("a cut-over is already in progress"),

@@ -3,16 +3,22 @@
 package io.roster.server.cli.command;
 
 import io.roster.proto.v1.AnonymousHost;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.GetMoveRequest;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
+import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.migration.MigrationStatusText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
 /** The command {@code status}. */
@@ -20,6 +26,9 @@ import picocli.CommandLine.Command;
 final class StatusCommand extends ServerCommand {
 
     private static final int MAX_HOSTS = 20;
+
+    /** A source registry that hangs must not hold up the status of the server. */
+    private static final long MIGRATION_TIMEOUT_S = 5;
 
     @Override
     protected void run(Connection server, PrintWriter out) {
@@ -70,6 +79,9 @@ final class StatusCommand extends ServerCommand {
         if (all.getPlainTextClientsCount() > 0) {
             table.row("Clients without TLS", String.join(", ", all.getPlainTextClientsList()));
         }
+        if (!isJson()) {
+            addMigration(server, table);
+        }
         StatusProblems.addTo(table, all);
         print(all, table, out);
         invocation.warnIfIncomplete(all.getProblem());
@@ -92,5 +104,22 @@ final class StatusCommand extends ServerCommand {
                 .map(each -> each.getHost() + (each.getPlaceholderToken() ? " (placeholder token)" : ""))
                 .collect(Collectors.joining(", "));
         return all.size() > MAX_HOSTS ? first + " and more (list them with --json)" : first;
+    }
+
+    private static void addMigration(Connection server, Table table) {
+        try {
+            MoveStatus status = server.migration()
+                    .withDeadlineAfter(MIGRATION_TIMEOUT_S, TimeUnit.SECONDS)
+                    .getMove(GetMoveRequest.getDefaultInstance());
+            if (status.getState() == MoveStatus.State.STATE_RUNNING) {
+                table.row("Migration", MigrationStatusText.summary(status));
+            } else if (!status.getProblem().isEmpty()) {
+                table.row("Migration", status.getProblem());
+            }
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+                table.row("Migration", "unknown (see roster migrate status)");
+            }
+        }
     }
 }

@@ -2,15 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.local;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.net.HostAndPort;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.StartupGrace;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.state.Registration;
 import io.roster.server.migration.source.SourceLoad;
+import io.roster.server.push.Fanouts;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -18,12 +22,21 @@ import java.util.stream.Stream;
 public final class LocalClients {
 
     private final ClientManager clients;
+    private final Fanouts fanouts;
+    private final ListeningClients listeners;
     private final StartupGrace startupGrace;
     private final BiConsumer<String, HostAndPort> redirector;
 
     /** The redirector asks a Nacos client of this server, by its id, to connect to an address. */
-    public LocalClients(ClientManager clients, StartupGrace startupGrace, BiConsumer<String, HostAndPort> redirector) {
+    public LocalClients(
+            ClientManager clients,
+            Fanouts fanouts,
+            ListeningClients listeners,
+            StartupGrace startupGrace,
+            BiConsumer<String, HostAndPort> redirector) {
         this.clients = clients;
+        this.fanouts = fanouts;
+        this.listeners = listeners;
         this.startupGrace = startupGrace;
         this.redirector = redirector;
     }
@@ -36,6 +49,22 @@ public final class LocalClients {
                         : client instanceof ConnectionBasedClient stream
                                 && stream.disconnectedAtMs() == null
                                 && !client.info().app().equals(SourceLoad.APP));
+    }
+
+    /** The namespaces in which each active client registers, subscribes or listens. Waits for the push loops. */
+    public SetMultimap<Client, String> namespaces() {
+        SetMultimap<Client, String> used = HashMultimap.create();
+        SetMultimap<String, String> listened = listeners.namespacesByConnection();
+        Blocking.await(fanouts.subscriptions((client, service) -> true))
+                .forEach(each -> used.put(each.client(), each.service().namespace()));
+        active().forEach(client -> {
+            registrations(client)
+                    .forEach(claim -> used.put(client, claim.service().namespace()));
+            if (client instanceof ConnectionBasedClient) {
+                used.putAll(client, listened.get(client.info().address()));
+            }
+        });
+        return used;
     }
 
     private static boolean hasOnlyReplicas(Client client) {

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,9 @@ final class NacosClients implements ClientReader {
     /** Before version 2.2: the registrations by client at the last call of {@link #all}. */
     private volatile Multimap<String, Place> matched = ImmutableMultimap.of();
 
+    /** The connections at the last call of {@link #all}, by ID. */
+    private volatile Map<String, Connection> listed = Map.of();
+
     /** Before version 2.2: saves reading each service for each count. All its instances are of one kind. */
     private final Cache<ServiceName, Boolean> persistent = CacheBuilder.newBuilder()
             .maximumSize(200_000)
@@ -69,8 +73,14 @@ final class NacosClients implements ClientReader {
      * @param ip as the client states it
      * @param peerIp as Nacos sees it
      * @param module what it is used for, as the client reports
+     * @param tenant its namespace, which only configuration clients report
      */
-    private record Connection(Remote client, String ip, String peerIp, String module) {}
+    private record Connection(
+            Remote client,
+            String ip,
+            String peerIp,
+            String module,
+            @Nullable String tenant) {}
 
     NacosClients(NacosSource source, NacosConfigs configs, NacosNamespaces namespaces, Workers workers) {
         this.workers = workers;
@@ -106,6 +116,8 @@ final class NacosClients implements ClientReader {
             return null;
         }
         List<Connection> connections = connections();
+        listed = connections.stream()
+                .collect(Collectors.toMap(each -> each.client().id(), each -> each, (first, same) -> first));
         List<Remote> others = listsRegistrations() ? heartbeatSenders() : matchInstances(connections);
         return Stream.concat(connections.stream().map(Connection::client), others.stream())
                 .toList();
@@ -137,7 +149,8 @@ final class NacosClients implements ClientReader {
                                     UnservedFeature.ofModule(module)),
                             text(meta, "clientIp"),
                             text(meta, "remoteIp"),
-                            module));
+                            module,
+                            meta.path(http.of("tenant", "namespaceId")).textValue()));
                 }
             }
         }
@@ -278,6 +291,33 @@ final class NacosClients implements ClientReader {
                                     cluster.isEmpty() ? InstanceKey.DEFAULT_CLUSTER : cluster));
                 })
                 .toList();
+    }
+
+    @Override
+    public @Nullable Set<String> namespaces(Remote client) throws IOException {
+        Connection connection = listed.get(client.id());
+        if (connection != null && connection.module().equals("config")) {
+            String tenant = connection.tenant();
+            // Nacos lists listeners only by IP address, which several clients may share.
+            return tenant == null
+                    ? new NacosUsage(http, configs).namespacesListenedAt(connection.ip())
+                    : Set.of(NacosHttp.namespace(tenant));
+        }
+        Set<String> used = new TreeSet<>();
+        registrations(client).forEach(place -> used.add(place.service().namespace()));
+        if (!listsRegistrations()) {
+            return used.isEmpty() ? null : used;
+        }
+        if (client.address() == null) {
+            rows(http, client, "subscribe").forEach(row -> used.add(service(row).namespace()));
+        }
+        return used;
+    }
+
+    @Override
+    public String address(Remote client) {
+        Connection connection = listed.get(client.id());
+        return connection == null ? ClientReader.super.address(client) : connection.ip();
     }
 
     void redirect(Remote client, String address) throws IOException {

@@ -332,6 +332,8 @@ final class NacosConfigs implements ConfigReader {
                 delete(row, gray);
             } else if (hasTwoDefaultTenants()) {
                 publishOverGrpc(row, gray, version, former);
+            } else if (gray.isEmpty() && http.api() == 3 && http.isNacos()) {
+                publishKeepingAttributes(row, version, former);
             } else {
                 publishOverHttp(row, version, former);
             }
@@ -369,6 +371,26 @@ final class NacosConfigs implements ConfigReader {
             throw RegistryException.aborted(
                     "Nacos accepted the change, but returns different content or a different key");
         }
+    }
+
+    /** See {@link HiddenAttributes}. A deleted configuration gets them back if it returns with the same content. */
+    private void publishKeepingAttributes(Row row, Version version, @Nullable Version former) throws IOException {
+        if (former == null) {
+            publishOverHttp(row, HiddenAttributes.restore(version, lastChange(row, version)), null);
+            return;
+        }
+        publishOverHttp(row, version, former);
+        Version complete = HiddenAttributes.restore(version, lastChange(row, former));
+        if (!complete.attributes().equals(version.attributes())) {
+            publishOverHttp(row, complete, version);
+        }
+    }
+
+    /** The newest entry of the history; empty unless it has replaced or deleted this content. */
+    private JsonNode lastChange(Row row, Version replaced) throws IOException {
+        List<JsonNode> changes = mainChanges(row);
+        JsonNode last = changes.isEmpty() ? NacosLink.body() : details(row, changes.get(0));
+        return text(last, "content").equals(replaced.content()) ? last : NacosLink.body();
     }
 
     private void publishOverHttp(Row row, Version version, @Nullable Version former) throws IOException {
@@ -445,14 +467,12 @@ final class NacosConfigs implements ConfigReader {
     }
 
     private String content(Row row, JsonNode change) throws IOException {
-        return text(
-                http.change(
-                        "GET",
-                        http.of("/v1/cs/history", "/v3/admin/cs/history"),
-                        parameters(row),
-                        "nid",
-                        text(change, "id")),
-                "content");
+        return text(details(row, change), "content");
+    }
+
+    private JsonNode details(Row row, JsonNode change) throws IOException {
+        return http.change(
+                "GET", http.of("/v1/cs/history", "/v3/admin/cs/history"), parameters(row), "nid", text(change, "id"));
     }
 
     /** With two tenants, it is deleted only if both histories that exist end with a deletion. */

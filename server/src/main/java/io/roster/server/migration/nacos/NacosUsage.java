@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,15 +77,23 @@ final class NacosUsage {
     }
 
     void addListenersAt(String ip) {
-        requests.add(() -> attempt("listeners", () -> {
-            JsonNode answer = http.get(http.of("/v1/cs/listener", "/v3/admin/cs/listener"), "ip", ip, "all", true);
-            // Nacos spells it so.
-            JsonNode keys = answer.path(http.of("lisentersGroupkeyStatus", "listenersStatus"));
-            if (!keys.isObject()) {
-                throw RegistryException.precondition("the response has no list");
-            }
-            keys.fieldNames().forEachRemaining(this::addGroupKey);
-        }));
+        requests.add(() -> attempt("listeners", () -> readListenersAt(ip)));
+    }
+
+    /** Asks now. */
+    Set<String> namespacesListenedAt(String ip) throws IOException {
+        readListenersAt(ip);
+        return configs.stream().map(ConfigKey::namespace).collect(Collectors.toSet());
+    }
+
+    private void readListenersAt(String ip) throws IOException {
+        JsonNode answer = http.get(http.of("/v1/cs/listener", "/v3/admin/cs/listener"), "ip", ip, "all", true);
+        // Nacos spells it so.
+        JsonNode keys = answer.path(http.of("lisentersGroupkeyStatus", "listenersStatus"));
+        if (!keys.isObject()) {
+            throw RegistryException.precondition("the response has no list");
+        }
+        keys.fieldNames().forEachRemaining(this::addGroupKey);
     }
 
     private void addGroupKey(String text) {

@@ -12,6 +12,7 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.local.LocalServices;
+import io.roster.server.migration.plan.ClientSelection;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceAddress;
@@ -45,6 +46,7 @@ public final class CutOver {
     private final Lane lane;
     private final Supplier<MigrationRunner> runner;
     private final StatusReader reader;
+    private final SelectedClients selected;
     private final LocalAddresses addresses;
     private final SourceConnector connector;
     private final Registry registry;
@@ -54,6 +56,7 @@ public final class CutOver {
     public CutOver(
             Supplier<MigrationRunner> runner,
             StatusReader reader,
+            SelectedClients selected,
             LocalAddresses addresses,
             SourceConnector connector,
             Registry registry,
@@ -62,6 +65,7 @@ public final class CutOver {
             Workers workers) {
         this.runner = runner;
         this.reader = reader;
+        this.selected = selected;
         this.addresses = addresses;
         this.connector = connector;
         this.registry = registry;
@@ -79,7 +83,13 @@ public final class CutOver {
             throw SourceAddress.malformed("to", "HOST:PORT, with the main port");
         }
         Source source = reachedSource();
-        StatusReader.checkEqual(reader.read(), request.getForce());
+        StatusReader.checkEqual(reader.read(), request.getForce() || request.getBack());
+        if (request.hasService()) {
+            LikelyNames.checkMigrated(
+                    CutOverRun.name(request.getService()),
+                    registry,
+                    ClientSelection.of(runner.get().shared().plan()));
+        }
         List<String> ownServers = request.getTo().isEmpty()
                 ? addresses.seenFrom(
                         connector.address(runner.get().shared().plan().getSource()))
@@ -93,6 +103,7 @@ public final class CutOver {
             removeEndedBridges(plan);
         });
         CutOverRun sender = new CutOverRun(
+                selected,
                 registry,
                 localServices,
                 members,
@@ -146,7 +157,7 @@ public final class CutOver {
         }
         ClientReader clients = reachedSource().reader().clients();
         List<ClientReader.Place> places = new ArrayList<>();
-        CutOverRun.clientsHere(runner.get().shared()).forEach(client -> places.addAll(CutOverRun.places(client)));
+        selected.here().forEach(client -> places.addAll(client.places()));
         try {
             // A bridge would replace the registration of one that sends heartbeats. It stays there long enough without
             // one.

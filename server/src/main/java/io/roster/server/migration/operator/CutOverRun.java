@@ -4,7 +4,6 @@ package io.roster.server.migration.operator;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.MovableClient;
 import io.roster.proto.cluster.v1.MoveAnswer;
@@ -15,15 +14,15 @@ import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.Members;
-import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.Threads;
 import io.roster.server.migration.local.LocalServices;
+import io.roster.server.migration.operator.SelectedClients.Selected;
+import io.roster.server.migration.plan.ClientSelection;
 import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.source.ClientReader.Place;
 import io.roster.server.migration.source.ClientReader.Remote;
@@ -67,6 +66,7 @@ final class CutOverRun {
     /** How long refusals are counted before the first batch, and at least for each batch. */
     private static final long REFUSALS_MS = 1_000;
 
+    private final SelectedClients selected;
     private final Registry registry;
     private final LocalServices localServices;
     private final Members members;
@@ -76,11 +76,13 @@ final class CutOverRun {
     private final SendClientsRequest request;
     private final long id;
     private final ClientSending.Builder progress;
+    private long reportedMs;
 
     /** One client that can be sent. */
     private record Movable(Remote client, List<Place> places) {}
 
     CutOverRun(
+            SelectedClients selected,
             Registry registry,
             LocalServices localServices,
             Members members,
@@ -88,6 +90,8 @@ final class CutOverRun {
             Source source,
             SendClientsRequest request,
             long id) {
+        this.selected = selected;
+        this.reportedMs = registry.nowMs();
         this.registry = registry;
         this.localServices = localServices;
         this.members = members;
@@ -141,34 +145,36 @@ final class CutOverRun {
     }
 
     private List<Movable> findThere() throws IOException {
-        List<Remote> clients = source.reader().clients().all();
+        selected.forgetIdle();
+        List<Selected> clients = selected.there(source, this::showSignOfLife);
         if (clients == null) {
             throw RegistryException.precondition(source.reader().product()
                     + " cannot redirect its clients. Run roster migrate clients --expect MINUTES, and then"
                     + " change their DNS name or address server");
         }
         List<Movable> all = new ArrayList<>();
-        long reportedMs = registry.nowMs();
-        for (Remote client : StatusReader.withoutReplicas(registry, clients)) {
+        for (Selected each : clients) {
             add(
                     all,
-                    client,
-                    client.canBeSent() || request.hasService()
-                            ? source.reader().clients().registrations(client)
+                    each,
+                    each.obstacle().isEmpty() || request.hasService()
+                            ? source.reader().clients().registrations(each.client())
                             : List.of());
-            if (registry.nowMs() - reportedMs > STAYED_MS) {
-                reportedMs = registry.nowMs();
-                report(plan -> {});
-            }
+            showSignOfLife();
         }
         return all;
     }
 
+    private void showSignOfLife() {
+        if (registry.nowMs() - reportedMs > STAYED_MS) {
+            reportedMs = registry.nowMs();
+            report(plan -> {});
+        }
+    }
+
     private List<Movable> findHere() {
         List<Movable> all = new ArrayList<>();
-        clientsHere(shared)
-                .forEach(client ->
-                        add(all, new Remote(client.getId(), "", null, "", client.getCanBeSent()), places(client)));
+        selected.here().forEach(each -> add(all, each, each.places()));
         return all;
     }
 
@@ -189,23 +195,17 @@ final class CutOverRun {
                 .toList();
     }
 
-    private static ServiceName name(ServiceRef service) {
+    static ServiceName name(ServiceRef service) {
         return new ServiceName(service.getNamespace(), service.getGroup(), service.getName());
     }
 
-    private void add(List<Movable> all, Remote client, List<Place> places) {
+    private void add(List<Movable> all, Selected each, List<Place> places) {
         if (request.hasService()
                 && places.stream().noneMatch(place -> place.service().equals(name(request.getService())))) {
             return;
         }
-        List<String> only = shared.plan().getSource().getNamespacesList();
-        // Of a client without instances, the namespace is not known.
-        boolean isMigrated = only.isEmpty()
-                || (!places.isEmpty()
-                        && places.stream()
-                                .allMatch(place -> only.contains(place.service().namespace())));
-        if (client.canBeSent() && isMigrated) {
-            all.add(new Movable(client, places));
+        if (each.obstacle().isEmpty()) {
+            all.add(new Movable(each.client(), places));
         } else {
             progress.setUnable(progress.getUnable() + 1);
         }
@@ -215,7 +215,9 @@ final class CutOverRun {
         Map<Place, Instance> before =
                 find(batch.stream().flatMap(each -> each.places().stream()).toList(), request.getBack());
         before.forEach((place, instance) -> {
-            if (instance.isEnabled() && registry.snapshot(place.service()).find(place.key()) == null) {
+            if (!request.getBack()
+                    && instance.isEnabled()
+                    && registry.snapshot(place.service()).find(place.key()) == null) {
                 throw RegistryException.precondition(
                         "instance " + place.address() + " of " + place.service() + " has not been replicated yet");
             }
@@ -234,7 +236,7 @@ final class CutOverRun {
                 && source.reader().clients().servers().size() > 1) {
             pause(SourceReplicas.SPREAD_MS);
         }
-        keepOverrides(before);
+
         long refusals = refusals();
         long askedMs = registry.nowMs();
         Set<String> earlier =
@@ -250,7 +252,7 @@ final class CutOverRun {
             }
             throw failure;
         }
-        keepValues(before, arrived);
+
         Set<Place> stayed = Sets.difference(before.keySet(), arrived.keySet());
         progress.setStayed(progress.getStayed()
                 + (int) batch.stream()
@@ -327,8 +329,12 @@ final class CutOverRun {
         Iterator<String> home = Iterators.cycle(source.reader().clients().servers());
         MoveQuestion.Builder question = MoveQuestion.newBuilder();
         clientsHere(shared).stream()
-                .filter(client ->
-                        client.getCanBeSent() && client.getInstancesCount() == 0 && !earlier.contains(client.getId()))
+                .filter(client -> client.getCanBeSent()
+                        && client.getInstancesCount() == 0
+                        && ClientSelection.of(shared.plan())
+                                .obstacle(true, client.getNamespacesList())
+                                .isEmpty()
+                        && !earlier.contains(client.getId()))
                 .forEach(client -> question.putSend(client.getId(), home.next()));
         shared.ask(question);
     }
@@ -349,45 +355,6 @@ final class CutOverRun {
         }
         found.keySet().retainAll(Set.copyOf(places));
         return found;
-    }
-
-    /** What an operator has disabled must get no traffic on the other side, not even for a moment. */
-    private void keepOverrides(Map<Place, Instance> before) throws IOException {
-        for (Map.Entry<Place, Instance> each : before.entrySet()) {
-            Place place = each.getKey();
-            if (!request.getBack() && !each.getValue().isEnabled()) {
-                override(place, new InstanceOverride(false, null, null));
-            } else if (request.getBack()
-                    && localServices.claims(place.service()).stream()
-                            .anyMatch(claim ->
-                                    (claim.override() != null || !claim.drains().isEmpty())
-                                            && claim.effective().key().equals(place.key()))) {
-                source.writer().override(place.service(), each.getValue());
-            }
-        }
-    }
-
-    /** The source does not say which values an operator has set: they are those that the client has not registered here. */
-    private void keepValues(Map<Place, Instance> before, Map<Place, Instance> arrived) {
-        arrived.forEach((place, now) -> {
-            Instance was = before.getOrDefault(place, now);
-            Map<String, String> metadata = Map.copyOf(Maps.filterEntries(
-                    was.metadata(),
-                    entry -> !entry.getValue().equals(now.metadata().get(entry.getKey()))));
-            if (!request.getBack() && (was.weight() != now.weight() || !metadata.isEmpty())) {
-                override(
-                        place,
-                        new InstanceOverride(
-                                null,
-                                was.weight() == now.weight() ? null : was.weight(),
-                                metadata.isEmpty() ? null : metadata));
-            }
-        });
-    }
-
-    private void override(Place place, InstanceOverride values) {
-        localServices.execute(new DurableCommand.SetOverride(
-                place.service(), place.key(), values, DurableCommand.SetOverride.Condition.ALWAYS));
     }
 
     private long refusals() {

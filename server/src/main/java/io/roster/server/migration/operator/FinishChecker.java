@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.local.LocalConfigs;
@@ -15,18 +16,39 @@ import io.roster.server.text.MigrationText;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a migration may finish without force. Thread: any that may wait. */
 public final class FinishChecker {
 
+    private static final long SETTLE_MS = 5_000;
+    private static final long POLL_MS = 200;
+
+    private final SelectedClients clients;
     private final Registry registry;
     private final LocalConfigs localConfigs;
 
-    public FinishChecker(Registry registry, LocalConfigs localConfigs) {
+    public FinishChecker(SelectedClients clients, Registry registry, LocalConfigs localConfigs) {
+        this.clients = clients;
         this.registry = registry;
         this.localConfigs = localConfigs;
+    }
+
+    /** A new status. If either registry has just stopped or started, it waits a moment for the connection to show it. */
+    MoveStatus settledStatus(StatusReader reader) {
+        clients.forgetIdle();
+        long startNanos = System.nanoTime();
+        MoveStatus status = reader.read(0);
+        while (status.getSourceCanStop()
+                && !status.getSourceStopped()
+                && reader.verdict(status).isEmpty()
+                && System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(SETTLE_MS)) {
+            Uninterruptibles.sleepUninterruptibly(POLL_MS, TimeUnit.MILLISECONDS);
+            status = reader.read(0);
+        }
+        return status;
     }
 
     /**
@@ -35,8 +57,15 @@ public final class FinishChecker {
      * @param synchronizer null if that of this server has not started
      */
     void check(MoveStatus status, @Nullable Synchronizer synchronizer) {
-        checkKnown("the number of clients in the source registry", status.getClientsThereUnknown());
         checkKnown("the number of clients in Roster", status.getClientsHereUnknown());
+        if (status.getSourceStopped()) {
+            if (!status.getSourceCanStop()) {
+                throw RegistryException.precondition(MigrationText.SOURCE_STOPPED_EARLY.of());
+            }
+            return;
+        }
+        checkKnown("the number of clients in the source registry", status.getClientsThereUnknown());
+
         Source source = synchronizer == null ? null : synchronizer.source();
         boolean isOnBothSides = status.getClientsThere() > 0 && status.getClientsHere() > 0;
         List<UnservedFeature> staying = isOnBothSides && source != null ? unserved(source) : List.of();
@@ -74,11 +103,11 @@ public final class FinishChecker {
     }
 
     /** One element for each client that Roster cannot serve. */
-    private static List<UnservedFeature> unserved(Source source) {
+    private List<UnservedFeature> unserved(Source source) {
         try {
-            return Stream.ofNullable(source.reader().clients().all())
+            return Stream.ofNullable(clients.there(source))
                     .flatMap(List::stream)
-                    .flatMap(client -> Stream.ofNullable(client.unserved()))
+                    .flatMap(each -> Stream.ofNullable(each.client().unserved()))
                     .toList();
         } catch (IOException failure) {
             throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());

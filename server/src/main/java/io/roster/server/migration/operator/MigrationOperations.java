@@ -176,12 +176,14 @@ public final class MigrationOperations {
                                     : ""));
                 }
             }
+            List<MoveFinding> notes = SourceChecker.lostPermissions(plan.getCheck());
             plan.setState(State.STATE_RUNNING)
                     .setReadOnly(isReadOnly)
                     .setSinceMs(nowMs())
                     .setOptions(request)
                     .getCheckBuilder()
                     .clearFindings()
+                    .addAllFindings(notes)
                     .clearNamespaces();
         });
         Blocking.await(runner.get().whenFollowed());
@@ -197,7 +199,7 @@ public final class MigrationOperations {
         if (!FinalComparison.await(shared()) && request.getRequiresComparison() && !isForced) {
             throw RegistryException.aborted("the final comparison is still running; repeat the call");
         }
-        MoveStatus status = reader.read(0);
+        MoveStatus status = isForced ? reader.read(0) : finishChecker.settledStatus(reader);
         if (status.getState() != State.STATE_RUNNING) {
             throw RegistryException.precondition(MigrationText.NO_MIRROR.of());
         }
@@ -217,7 +219,7 @@ public final class MigrationOperations {
         });
         // With very many copies, the rest goes after the answer.
         Blocking.await(runner.get().whenFollowed().completeOnTimeout(null, 20, TimeUnit.SECONDS));
-        return status();
+        return NextStep.afterFinish(status, status());
     }
 
     private long nowMs() {

@@ -105,12 +105,26 @@ public final class SourceChecker {
         }
     }
 
+    /** The findings that the status keeps showing, because no comparison finds them again. */
+    static List<MoveFinding> lostPermissions(SourceCheck check) {
+        return check.getFindingsList().stream()
+                .filter(each -> each.getCodedSubject().getCode().equals(CommonText.ROLE.name()))
+                .map(each -> each.toBuilder().setKind(Kind.KIND_NOTE).build())
+                .toList();
+    }
+
     private static SourceCheck failed(MovePlan plan, Exception failure) {
+        boolean needsAccount = failure instanceof RegistryException refusal
+                && refusal.code() == RegistryException.Code.PERMISSION_DENIED
+                && plan.getSource().getUser().isEmpty()
+                && plan.getSource().getPassword().isEmpty();
         return SourceCheck.newBuilder()
                 .addFindings(Findings.of(
                         Kind.KIND_PROBLEM,
                         MigrationText.SOURCE.of(plan.getSource().getSource()),
-                        Sentences.of(failure)))
+                        needsAccount
+                                ? MigrationText.SOURCE_NEEDS_ACCOUNT.of(Sentences.of(failure))
+                                : Sentences.of(failure)))
                 .build();
     }
 
@@ -155,6 +169,12 @@ public final class SourceChecker {
             if (!localNamespaces.canBeCreated()) {
                 add(Kind.KIND_PROBLEM, MigrationText.OWN_SERVER.of(), MigrationText.NEEDS_DURABLE_DATA.of());
             }
+            if (theirs.isEmpty() && plan.getSource().getNamespacesCount() == 0) {
+                add(
+                        Kind.KIND_PROBLEM,
+                        MigrationText.SOURCE.of(plan.getSource().getSource()),
+                        MigrationText.NO_NAMESPACE_FOUND.of());
+            }
             for (String id : chosen(known)) {
                 Sentence subject = CommonText.NAMESPACE.of(id);
                 SourceNamespace.Builder counts = SourceNamespace.newBuilder().setId(Text.shown(id));
@@ -185,7 +205,7 @@ public final class SourceChecker {
                             Sets.filter(used.configs(), each -> each.namespace().equals(id)),
                             counts);
                     if (!known.contains(id) && counts.getServices() == 0 && counts.getConfigs() == 0) {
-                        add(Kind.KIND_PROBLEM, subject, MigrationText.ON_NEITHER_SIDE.of());
+                        add(Kind.KIND_PROBLEM, subject, LikelyNames.missingNamespace(id, theirs.values()));
                     }
                 } catch (RegistryException refusal) {
                     addRefused(id, refusal);
@@ -498,7 +518,12 @@ public final class SourceChecker {
                                 CommonText.ROLE.of(role),
                                 MigrationText.PERMISSION_NOT_COPIED.of(permission)));
                 for (Account user : users.accounts()) {
-                    CharSequence objection = access.editor().accounts().find(user.name()) != null
+                    Account present = access.editor().accounts().find(user.name());
+                    if (present != null && present.secret().equals(user.secret())) {
+                        // A hash has a random salt, so this user was copied earlier.
+                        continue;
+                    }
+                    CharSequence objection = present != null
                             ? ErrorText.EXISTS_ALREADY.of(user.name())
                             : NamespaceSync.objection(access.editor(), user);
                     if (objection == null) {

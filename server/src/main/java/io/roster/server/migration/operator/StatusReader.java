@@ -2,33 +2,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
-import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MovePlanOrBuilder;
 import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
+import io.roster.proto.v1.MoveStatusOrBuilder;
 import io.roster.proto.v1.MovedNamespace;
+import io.roster.proto.v1.RemainingClient;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
-import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.state.Registry;
+import io.roster.server.migration.operator.SelectedClients.Selected;
 import io.roster.server.migration.plan.SharedPlan;
-import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.sync.MigrationRunner;
 import io.roster.server.migration.sync.StatusReport;
+import io.roster.server.migration.sync.Synchronizer;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
-import io.roster.server.text.Text;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the status of a migration together from the parts of all servers. Thread: any that may wait. */
@@ -37,6 +37,9 @@ public final class StatusReader {
     /** How long the number of the source's clients is used again. */
     private static final long COUNTED_MS = 2_000;
 
+    private static final int MAX_NAMED = 100;
+
+    private final SelectedClients clients;
     private final Registry registry;
     private final Members members;
 
@@ -49,9 +52,10 @@ public final class StatusReader {
      *
      * @param unknown why they could not be counted; empty if they were
      */
-    private record Count(long atMs, int clients, Sentence unknown) {}
+    private record Count(long atMs, int clients, Sentence unknown, List<RemainingClient> named) {}
 
-    public StatusReader(Supplier<MigrationRunner> runner, Registry registry, Members members) {
+    public StatusReader(Supplier<MigrationRunner> runner, SelectedClients clients, Registry registry, Members members) {
+        this.clients = clients;
         this.registry = registry;
         this.members = members;
 
@@ -67,14 +71,65 @@ public final class StatusReader {
     /** There is another source now. */
     void forget() {
         counted = null;
+        clients.forget();
     }
 
     MoveStatus read() {
-        return read(COUNTED_MS);
+        // Without providers in the source, the operator may stop it because of this status.
+        return read(
+                clients.hasProvidersThere() || isSending(runner.get().shared().plan()) ? COUNTED_MS : 0);
     }
 
-    /** @param countedMs how old the number of the source's clients may be */
+    /**
+     * Also records whether the source can be stopped.
+     *
+     * @param countedMs how old the number of the source's clients may be
+     */
     MoveStatus read(long countedMs) {
+        SharedPlan shared = runner.get().shared();
+        String id = shared.plan().getId();
+        MoveStatus.Builder status = observe(countedMs);
+        if (status.getState() == State.STATE_RUNNING) {
+            verdict(status).ifPresent(canStop -> shared.recordVerdict(id, shared.verdictVersion(), canStop));
+            status.setSourceCanStop(shared.isRunning(id) && shared.canSourceStop() && !clients.hasProvidersThere());
+            if (status.getSending().getBack()) {
+                status.clearRemainingClients()
+                        .addAllRemainingClients(status.getSending().getRunning() ? List.of() : named(clients.here()));
+            }
+        }
+        Synchronizer running = runner.get().synchronizer();
+        return NextStep.addTo(
+                status, shared.plan(), running != null && running.connection().responds());
+    }
+
+    /** Whether the source can be stopped. Empty if the status does not show it, as while either registry restarts. */
+    Optional<Boolean> verdict(MoveStatusOrBuilder status) {
+        if (status.getState() != State.STATE_RUNNING
+                || !status.getProblem().isEmpty()
+                || !status.getClientsThereUnknown().isEmpty()) {
+            return Optional.empty();
+        } else if (status.getClientsThere() > 0
+                || status.getDifferencesCount() > 0
+                || status.getSending().getRunning()) {
+            return Optional.of(false);
+        }
+        return status.hasEqualMs() && status.getClientsHereUnknown().isEmpty()
+                ? Optional.of(status.getUsageUnknown().isEmpty() && !clients.hasProvidersThere())
+                : Optional.empty();
+    }
+
+    /** Those that can be redirected come first, so that the list shows whether there are any. */
+    private static List<RemainingClient> named(List<Selected> all) {
+        return all.stream()
+                .sorted(Comparator.comparing((Selected each) -> each.obstacle().text())
+                        .thenComparing(Selected::address))
+                .limit(MAX_NAMED)
+                .map(Selected::encode)
+                .toList();
+    }
+
+    /** The facts of the status, without the conclusions. */
+    MoveStatus.Builder observe(long countedMs) {
         List<MoveAnswer> answers =
                 runner.get().shared().ask(MoveQuestion.newBuilder().setWantsStatus(true));
         MovePlan plan = runner.get().shared().plan();
@@ -95,6 +150,11 @@ public final class StatusReader {
                             .sum())
                     .setExpectedMs(Math.max(0, -runner.get().shared().times().elapsedMs(plan.getExpectedUntilMs())));
             addClientsThere(status, countedMs);
+            Synchronizer running = runner.get().synchronizer();
+            status.setSourceStopped(!isReached
+                            && running != null
+                            && running.connection().isUnreachable())
+                    .addAllNotes(plan.getCheck().getFindingsList());
             long awaited = members.all().stream()
                     .filter(each -> each.state() != MemberView.State.ENDED && !each.countsAsLost())
                     .count();
@@ -121,8 +181,7 @@ public final class StatusReader {
         }
         return status.setState(plan.getState())
                 .setReadOnly(plan.getReadOnly())
-                .setSource(plan.getSource().getSource())
-                .build();
+                .setSource(plan.getSource().getSource());
     }
 
     boolean isSending(MovePlanOrBuilder plan) {
@@ -140,6 +199,7 @@ public final class StatusReader {
                 .mapToInt(MovedNamespace::getInstancesThere)
                 .sum();
         status.setClientsThere(count.unknown().isEmpty() ? count.clients() : Math.max(count.clients(), instances));
+        status.addAllRemainingClients(count.named());
         Sentences.set(count.unknown(), status::setClientsThereUnknown, status::setCodedClientsThereUnknown);
     }
 
@@ -150,10 +210,10 @@ public final class StatusReader {
         }
         Count count;
         try {
-            List<ClientReader.Remote> all = source.reader().clients().all();
+            List<Selected> all = clients.there(source);
             count = all == null
                     ? unknown(MigrationText.CLIENTS_NOT_LISTED.of())
-                    : new Count(registry.nowMs(), withoutReplicas(registry, all).size(), Sentence.EMPTY);
+                    : new Count(registry.nowMs(), all.size(), Sentence.EMPTY, named(all));
         } catch (IOException | RegistryException failure) {
             count = unknown(Sentences.of(failure).shown());
         }
@@ -164,18 +224,6 @@ public final class StatusReader {
     /** Keeps the last known number. */
     private Count unknown(Sentence reason) {
         Count last = counted;
-        return new Count(registry.nowMs(), last == null ? 0 : last.clients(), reason);
-    }
-
-    /** The source takes the address of each replica for a client that sends heartbeats. */
-    static List<ClientReader.Remote> withoutReplicas(Registry registry, List<ClientReader.Remote> all) {
-        Set<String> copied = Streams.stream(registry.names(null, null, null))
-                .flatMap(service -> registry.snapshot(service).all().instances().stream())
-                .filter(each -> !MigrationMarks.isCopy(each))
-                .map(each -> Text.address(each.key().ip(), each.key().port()))
-                .collect(Collectors.toSet());
-        return all.stream()
-                .filter(client -> client.address() == null || !copied.contains(client.address()))
-                .toList();
+        return new Count(registry.nowMs(), last == null ? 0 : last.clients(), reason, List.of());
     }
 }

@@ -81,6 +81,9 @@ public final class WriteEnabling {
                     .setSource(next.getSource())
                     .getCheckBuilder()
                     .setUsers(users);
+            if (!access.getUsersUnknown()) {
+                plan.getCheckBuilder().clearFindings().addAllFindings(SourceChecker.lostPermissions(access));
+            }
         });
         Blocking.await(runner.get().whenFollowed());
         return response.build();

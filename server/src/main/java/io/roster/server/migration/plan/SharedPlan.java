@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
 import io.roster.proto.cluster.v1.SavedMove;
+import io.roster.proto.cluster.v1.SourceVerdict;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.cluster.member.Encoding;
 import io.roster.server.cluster.member.MemberView;
@@ -64,6 +65,9 @@ public final class SharedPlan {
     private volatile boolean isConfirmed;
 
     private volatile long joinedMs;
+
+    /** Not in the plan, where a change in the background could replace one of an operator on another server. */
+    private volatile SourceVerdict verdict = SourceVerdict.getDefaultInstance();
 
     /** Guarded by this object's lock. */
     private SavedMove saved = SavedMove.getDefaultInstance();
@@ -146,9 +150,48 @@ public final class SharedPlan {
         return agreed;
     }
 
+    /** Whether the registries were equal and no client depended on the source when a server last reached it. */
+    public boolean canSourceStop() {
+        return verdictVersion() % 2 == 1;
+    }
+
+    /** Grows with each change of {@link #canSourceStop}. */
+    public long verdictVersion() {
+        SourceVerdict known = verdict;
+        return known.getPlanId().equals(plan.getId()) ? known.getVersion() : 0;
+    }
+
+    /**
+     * Changes {@link #canSourceStop}, and saves it here and on the other servers.
+     *
+     * @param seenVersion the version before the source was observed; a change since then is kept
+     */
+    public void recordVerdict(String id, long seenVersion, boolean canStop) {
+        if (canStop != (seenVersion % 2 == 1)) {
+            acceptVerdict(SourceVerdict.newBuilder()
+                    .setPlanId(id)
+                    .setVersion(seenVersion + 1)
+                    .build());
+            ask(MoveQuestion.newBuilder());
+        }
+    }
+
+    private void acceptVerdict(SourceVerdict next) {
+        if (next.getVersion() <= verdictVersion()) {
+            return;
+        }
+        synchronized (this) {
+            if (next.getPlanId().equals(plan.getId()) && next.getVersion() > verdictVersion()) {
+                verdict = next;
+                save();
+            }
+        }
+    }
+
     /** Takes what an earlier run has saved. */
     private synchronized void load(SavedMove read) {
         joinedMs = read.getJoinedMs();
+        verdict = read.getVerdict();
         saved = read;
         if (isNewer(saved.getPlan())) {
             times.onPlan(saved.getPlan());
@@ -253,6 +296,7 @@ public final class SharedPlan {
                 .build();
         SavedMove next = SavedMove.newBuilder()
                 .setJoinedMs(joinedMs)
+                .setVerdict(verdict)
                 .setPlan(isRunning ? plan : ended)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)
@@ -272,7 +316,7 @@ public final class SharedPlan {
     /** The answers of all servers that know this question, this one's first. */
     public List<MoveAnswer> ask(MoveQuestion.Builder question) {
         MovePlan asked = plan;
-        question.setVersion(asked.getVersion());
+        question.setVersion(asked.getVersion()).setVerdict(verdict);
         if (sharedVersion != asked.getVersion()) {
             question.setPlan(asked);
         }
@@ -289,6 +333,7 @@ public final class SharedPlan {
             }
         });
         answers.values().stream().filter(MoveAnswer::hasPlan).forEach(answer -> accept(answer.getPlan()));
+        answers.values().forEach(answer -> acceptVerdict(answer.getVerdict()));
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;
@@ -323,9 +368,10 @@ public final class SharedPlan {
         if (question.hasPlan()) {
             accept(question.getPlan());
         }
+        acceptVerdict(question.getVerdict());
         MovePlan known = plan;
         MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());
-        answer.setJournal(journal.report());
+        answer.setJournal(journal.report()).setVerdict(verdict);
         return (known.getVersion() != question.getVersion() && known.getVersion() != 0 ? answer.setPlan(known) : answer)
                 .build();
     }

@@ -13,6 +13,7 @@ import io.roster.server.security.authentication.UserRole;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,16 @@ public interface ClientReader {
 
     default List<Place> registrations(Remote client) throws IOException {
         return List.of();
+    }
+
+    /** The namespaces that a client of the last {@link #all} uses; null if the source does not reveal them. */
+    default @Nullable Set<String> namespaces(Remote client) throws IOException {
+        return null;
+    }
+
+    /** The IP address of a client of the last {@link #all}, with the port if it sends heartbeats; empty if unknown. */
+    default String address(Remote client) {
+        return Objects.requireNonNullElse(client.address(), "");
     }
 
     default Users users() throws IOException {

@@ -6,6 +6,7 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -31,10 +32,11 @@ public final class SourceConnection implements AutoCloseable {
     private volatile Sentence problem = CONNECTING;
     private volatile long connectedMs;
     private volatile boolean hasFailed;
+    private volatile boolean isUnreachable;
     private volatile boolean isClosed;
     private volatile boolean isOutdated;
     private long nextAttemptMs = Long.MIN_VALUE;
-    private int rejections;
+    private volatile int rejections;
 
     public SourceConnection(Callable<Source> opener, LongSupplier clockMs, Runnable onConnected) {
         this.opener = opener;
@@ -54,6 +56,16 @@ public final class SourceConnection implements AutoCloseable {
             return CONNECTING;
         }
         return source == null ? problem : Sentence.EMPTY;
+    }
+
+    /** Whether the last attempt to connect got no response. */
+    public boolean isUnreachable() {
+        return isUnreachable;
+    }
+
+    /** Whether the source is connected, or has rejected the last login. */
+    public boolean responds() {
+        return source != null || (rejections > 0 && !isUnreachable);
     }
 
     public long connectedMs() {
@@ -89,7 +101,9 @@ public final class SourceConnection implements AutoCloseable {
             long pauseMs = RETRY_MS;
             if (failure instanceof RegistryException refusal
                     && refusal.code() == RegistryException.Code.PERMISSION_DENIED) {
-                pauseMs = LOGIN_RETRY_MS.get(Math.min(rejections++, LOGIN_RETRY_MS.size() - 1));
+                int earlier = rejections;
+                rejections = earlier + 1;
+                pauseMs = LOGIN_RETRY_MS.get(Math.min(earlier, LOGIN_RETRY_MS.size() - 1));
                 text = MigrationText.MIRROR_RETRY.of(text, pauseMs / 1_000);
             }
             if (!isClosed && (present != null || !text.equals(problem))) {
@@ -97,6 +111,7 @@ public final class SourceConnection implements AutoCloseable {
             }
             problem = text;
             hasFailed = true;
+            isUnreachable = present == null && failure instanceof IOException;
             nextAttemptMs = clockMs.getAsLong() + pauseMs;
             disconnect();
         }
@@ -105,6 +120,7 @@ public final class SourceConnection implements AutoCloseable {
     private void connect() throws Exception {
         Source opened = opener.call();
         rejections = 0;
+        isUnreachable = false;
         connectedMs = clockMs.getAsLong();
         source = opened;
         if (isClosed) {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.proto.cluster.v1.MovableClient;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
@@ -23,6 +25,7 @@ import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.local.LocalClients;
 import io.roster.server.migration.local.LocalConfigs;
 import io.roster.server.migration.local.LocalServices;
+import io.roster.server.migration.plan.ClientSelection;
 import io.roster.server.migration.plan.PlanFile;
 import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.source.ClientReader;
@@ -34,6 +37,7 @@ import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -65,6 +69,7 @@ public final class MigrationRunner implements AutoCloseable {
     private final AccessControl access;
 
     private final BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer;
+    private final Runnable onSecond;
     private final SharedPlan shared;
     private final Lane lane;
 
@@ -82,6 +87,7 @@ public final class MigrationRunner implements AutoCloseable {
      * Reads the saved plan.
      *
      * @param file null if the server writes no files
+     * @param onSecond called every second while a migration runs; must not block
      */
     public MigrationRunner(
             Registry registry,
@@ -94,7 +100,9 @@ public final class MigrationRunner implements AutoCloseable {
             Workers workers,
             Question<MoveQuestion, byte[]> question,
             @Nullable PlanFile file,
-            BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer) {
+            BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer,
+            Runnable onSecond) {
+        this.onSecond = onSecond;
         this.registry = registry;
         this.localServices = localServices;
         this.localConfigs = localConfigs;
@@ -193,6 +201,7 @@ public final class MigrationRunner implements AutoCloseable {
     private void everySecond() {
         shared.ask(MoveQuestion.newBuilder());
         journal.save();
+        onSecond.run();
         if (++rounds % SAVED_EVERY == 0) {
             shared.save();
         }
@@ -244,19 +253,34 @@ public final class MigrationRunner implements AutoCloseable {
             }
             answer.setIsComparing(running.finalComparison().isRunning());
         }
+        if (!question.getWantsStatus() && !question.getWantsClients()) {
+            return answer;
+        }
+        ClientSelection selection = ClientSelection.of(shared.plan());
+        SetMultimap<Client, String> used = selection.isAll() ? ImmutableSetMultimap.of() : localClients.namespaces();
         if (question.getWantsStatus()) {
             answer.setStatus((running == null ? MoveStatus.newBuilder() : running.status().toBuilder())
-                    .setClientsHere((int) localClients.active().count()));
+                    .setClientsHere((int) localClients
+                            .active()
+                            .map(used::get)
+                            .filter(selection::includes)
+                            .count()));
         }
         if (question.getWantsClients()) {
-            localClients.active().map(MigrationRunner::movable).forEach(answer::addClients);
+            localClients
+                    .active()
+                    .map(client -> movable(client, used.get(client)))
+                    .forEach(answer::addClients);
         }
         return answer;
     }
 
-    private static MovableClient movable(Client client) {
+    private static MovableClient movable(Client client, Set<String> namespaces) {
         MovableClient.Builder movable = MovableClient.newBuilder()
                 .setId(client.id())
+                .addAllNamespaces(namespaces)
+                .setAddress(client.info().ownAddress())
+                .setVersion(client.info().sdk())
                 .setCanBeSent(client.info().protocol().equals("nacos")
                         && ClientReader.followsReset(client.info().sdk()));
         LocalClients.registrations(client).forEach(claim -> {

@@ -431,6 +431,11 @@ public final class Synchronizer implements SourceReader.Listener {
                 .build();
     }
 
+    /** Whether this server's items are compared and equal. */
+    public boolean isEqual() {
+        return equalSinceMs != null;
+    }
+
     Sentence problem() {
         if (!mayWrite()) {
             return MigrationText.MIRROR_IN_MINORITY.of();
@@ -486,7 +491,7 @@ public final class Synchronizer implements SourceReader.Listener {
         return agreed;
     }
 
-    SourceConnection connection() {
+    public SourceConnection connection() {
         return connection;
     }
 
@@ -497,7 +502,7 @@ public final class Synchronizer implements SourceReader.Listener {
     }
 
     /** The mark of the replicas here. */
-    String origin() {
+    public String origin() {
         return origin;
     }
 

@@ -131,6 +131,9 @@ final class NacosContractTest {
                 whatAClientPublishesInPublicIsReadAndWritten();
                 clientsAreListedWithWhatTheyUse();
             }
+            if (operator.api() == 3) {
+                attributesThatNoReadShowsSurviveWritesAndTheirUndo();
+            }
             if (version.equals("2.1.2")) {
                 differentContentsInBothDefaultTenantsAreAConflict();
             }
@@ -219,6 +222,27 @@ final class NacosContractTest {
                                 configs.read(key).get(""));
                 assertThat(read(key).attributes().encryptedDataKey()).isEqualTo(dataKey);
             }
+        }
+
+        private void attributesThatNoReadShowsSurviveWritesAndTheirUndo() throws IOException {
+            ConfigKey key = new ConfigKey(NAMESPACE, GROUP, "hidden");
+            List<Object> name = List.of("dataId", key.dataId(), "groupName", GROUP, "namespaceId", NAMESPACE);
+            operator.change(
+                    "POST", "/v3/admin/cs/config", name, "content", "one", "use", "U", "effect", "E", "schema", "S");
+            Version first = read(key);
+            source.writer().write(key, "", value("two", ""), first);
+            source.writer().write(key, "", first, read(key));
+            source.writer().write(key, "", null, first);
+            source.writer().write(key, "", first, null);
+
+            source.writer().write(key, "", null, first);
+            String deletion = operator.change("GET", "/v3/admin/cs/history/list", name, "pageNo", 1, "pageSize", 1)
+                    .at("/pageItems/0/id")
+                    .asText();
+            assertThat(operator.change("GET", "/v3/admin/cs/history", name, "nid", deletion)
+                            .path("extInfo")
+                            .asText())
+                    .contains("\"c_use\":\"U\"", "\"effect\":\"E\"", "\"c_schema\":\"S\"");
         }
 
         private void aDrainReachesAnEditedPersistentInstance() throws Throwable {
@@ -316,6 +340,8 @@ final class NacosContractTest {
             assertThat(clients.registrations(client))
                     .containsExactly(
                             new Place(WEB, Instance.of(APPLICATION_IP, 1).key()));
+            assertThat(clients.namespaces(client)).containsExactly(NAMESPACE);
+            assertThat(clients.address(client)).isEqualTo(APPLICATION_IP);
             Usage usage = clients.usage();
             assertThat(usage.unknown()).isEmpty();
             assertThat(usage.configs()).contains(absent).doesNotContain(APP);

@@ -53,6 +53,9 @@ public final class HeldChangesCommand extends ServerCommand {
                 out.println("and " + (held.getTotal() - held.getChangesCount()) + " more");
             }
             requireComplete(held.getProblem());
+            if (!isJson() && held.getTotal() == 0) {
+                invocation.progress("No change is held.");
+            }
         }
     }
 
@@ -87,6 +90,9 @@ public final class HeldChangesCommand extends ServerCommand {
                             .collect(Collectors.joining()));
         }
         requireComplete(last.getProblem());
+        if (!isJson() && resolved.isEmpty()) {
+            invocation.progress("Nothing was resolved, because no change is held.");
+        }
     }
 
     private static Table table(String first, List<HeldChange> changes) {

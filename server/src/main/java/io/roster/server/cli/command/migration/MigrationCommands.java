@@ -21,6 +21,7 @@ import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.DurationOptions;
 import io.roster.server.cli.command.common.GroupOptions;
 import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Terminal;
 import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -218,26 +219,28 @@ public final class MigrationCommands {
                 out.println(json(response, true));
             } else {
                 MigrationStatusText.printPending(response, out);
-                out.println(
-                        dryRun ? "Nothing was changed." : "The migration is two-way now. Next: roster migrate status");
+                out.println(dryRun ? "Nothing was changed." : "The migration is two-way now.");
             }
             if (!dryRun) {
                 out.flush();
-                awaitCompared(server, status(server));
+                MoveStatus status = awaitCompared(server, status(server));
+                if (!isJson()) {
+                    MigrationStatusText.printNextStep(status, out);
+                }
             }
         }
     }
 
     @Command(
-            description = "Shows the sync status and where the clients are connected. Exits with 1 if the registries "
-                    + "differ.")
+            description = "Shows the sync status, the remaining clients and the next safe step. Exits with 1 if the "
+                    + "registries differ or cannot be compared.")
     public static final class Status extends Printing {
         @Override
         protected void run(Connection server, PrintWriter out) {
             MoveStatus status = status(server);
             print(status, out);
             if (status.getState() == MoveStatus.State.STATE_RUNNING && !status.hasEqualMs()) {
-                throw new CommandException("the registries differ");
+                throw new CommandException(MigrationStatusText.comparison(status));
             } else if (!status.getProblem().isEmpty()) {
                 throw new CommandException("the migration has stopped");
             }
@@ -270,7 +273,7 @@ public final class MigrationCommands {
                 description = "Maximum batch size. Batches start with one client and double. Default: 50.")
         private int batch;
 
-        @Option(names = "--force", description = "Cut over even if the registries differ.")
+        @Option(names = "--force", description = "Cut over even if the registries differ. A rollback always does.")
         private boolean force;
 
         @Option(names = "--stop", description = "Stop the cut-over in progress.")
@@ -278,6 +281,14 @@ public final class MigrationCommands {
 
         final void warnOfSendingOptions(String when) {
             invocation.warnOfIgnored(when, "--service", "--namespace", "--group", "--to", "--batch", "--force");
+        }
+
+        final void warnOfDifferences(Connection server) {
+            MoveStatus status = status(server);
+            if (status.getState() == MoveStatus.State.STATE_RUNNING && !status.hasEqualMs()) {
+                invocation.warn(MigrationStatusText.comparison(status)
+                        + "; clients may get other instances or configurations after they switch");
+            }
         }
 
         final void send(Connection server, boolean back, PrintWriter out) throws IOException {
@@ -292,6 +303,9 @@ public final class MigrationCommands {
                                 + " stop the cut-over",
                         "--namespace",
                         "--group");
+            }
+            if (back) {
+                warnOfDifferences(server);
             }
             SendClientsRequest.Builder request = SendClientsRequest.newBuilder()
                     .setBack(back)
@@ -315,6 +329,9 @@ public final class MigrationCommands {
                                 return each.getSending().getRunning();
                             })
                     .getSending();
+            if (!isJson()) {
+                out.println(MigrationStatusText.of(sent));
+            }
             print(status(server), out);
             if (!sent.getProblem().isEmpty() || sent.getStayed() > 0) {
                 throw new CommandException("the cut-over is incomplete: not all clients have switched");
@@ -351,6 +368,7 @@ public final class MigrationCommands {
                 send(server, false, out);
             } else {
                 warnOfSendingOptions("with --expect");
+                warnOfDifferences(server);
                 print(
                         server.migration()
                                 .expectClients(ExpectClientsRequest.newBuilder()
@@ -371,7 +389,9 @@ public final class MigrationCommands {
         }
     }
 
-    @Command(description = "Finishes the migration and stops syncing. All clients must be on one registry.")
+    @Command(
+            description = "Finishes the migration and stops syncing. All clients must be on one registry, and unable "
+                    + "to reach the other.")
     public static final class Finish extends Printing {
         @Option(
                 names = "--force",
@@ -380,6 +400,13 @@ public final class MigrationCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
+            String warning = status(server).getFinishWarning();
+            if (!warning.isEmpty()) {
+                invocation.warn(warning);
+                if (!force && !isJson() && Terminal.declines("Finish the migration?")) {
+                    throw new CommandException("nothing was changed");
+                }
+            }
             FinishMoveRequest request = FinishMoveRequest.newBuilder()
                     .setForce(force)
                     .setRequiresComparison(true)

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /** The state of a migration for people. Stateless. */
-final class MigrationStatusText {
+public final class MigrationStatusText {
     private MigrationStatusText() {}
 
     static void print(MoveStatus status, PrintWriter out) {
@@ -32,6 +32,31 @@ final class MigrationStatusText {
                                 ? "There is no migration. Begin with: roster migrate check nacos://HOST:8848 --read-only"
                                 : "problem: " + status.getProblem());
         }
+        printNextStep(status, out);
+    }
+
+    static void printNextStep(MoveStatus status, PrintWriter out) {
+        if (!status.getNextStep().isEmpty()) {
+            line(out, "Next: " + status.getNextStep());
+        }
+    }
+
+    /** A running migration in one line. */
+    public static String summary(MoveStatus status) {
+        return (status.getReadOnly() ? "read-only from " : "two-way with ") + status.getSource() + ": "
+                + comparison(status) + " (see roster migrate status)";
+    }
+
+    /** Whether the registries of a running migration are equal, or why that is not known. */
+    static String comparison(MoveStatus status) {
+        if (status.hasEqualMs()) {
+            return "the registries are equal";
+        } else if (status.getSourceStopped()) {
+            return "the source registry cannot be reached";
+        } else if (!status.getProblem().isEmpty()) {
+            return "the registries cannot be compared: " + status.getProblem();
+        }
+        return status.getDifferencesCount() > 0 ? "the registries differ" : "the registries are still being compared";
     }
 
     private static void line(PrintWriter out, String text) {
@@ -83,10 +108,7 @@ final class MigrationStatusText {
         }
         printFindings(check.getFindingsList(), out);
         if (!has(check, MoveFinding.Kind.KIND_PROBLEM)) {
-            line(
-                    out,
-                    "Nothing was changed. Next: roster migrate start" + (status.getReadOnly() ? " --read-only" : "")
-                            + (has(check, MoveFinding.Kind.KIND_CONFLICT) ? " --conflicts theirs|ours|newest" : ""));
+            line(out, "Nothing was changed.");
         }
     }
 
@@ -122,14 +144,21 @@ final class MigrationStatusText {
                         + count(load.getRequestsPerSecond(), "request") + " per second, from "
                         + count(status.getServers(), "server"));
         if (status.getReadOnly()) {
-            line(out, "Read-only: nothing is written to the source. Next: roster migrate enable-writes");
+            line(out, "Read-only: nothing is written to the source.");
         }
         printUnknown("clients in the source", status.getClientsThereUnknown(), out);
         printUnknown("clients in Roster", status.getClientsHereUnknown(), out);
         printUnknown("what the clients of the source use", status.getUsageUnknown(), out);
-        if (status.hasSending()) {
-            line(out, of(status.getSending()));
+        if (!status.getReadOnly()) {
+            printRemaining(status, out);
         }
+        ClientSending sending = status.getSending();
+        if (sending.getRunning()) {
+            line(out, of(sending));
+        } else if (!sending.getProblem().isEmpty()) {
+            line(out, "The last cut-over stopped early: " + sending.getProblem());
+        }
+        printFindings(status.getNotesList(), out);
         if (status.getExpectedMs() > 0) {
             line(out, "Clients can cut over by themselves for another " + Table.duration(status.getExpectedMs()) + '.');
         }
@@ -137,6 +166,25 @@ final class MigrationStatusText {
             line(out, "problem: " + status.getProblem());
         }
         status.getDifferencesList().forEach(each -> line(out, each.getSubject() + ": " + each.getText()));
+    }
+
+    private static void printRemaining(MoveStatus status, PrintWriter out) {
+        if (status.getRemainingClientsCount() == 0) {
+            return;
+        }
+        boolean isBack = status.getSending().getBack();
+        Table table = new Table(isBack ? "CLIENT IN ROSTER" : "CLIENT IN SOURCE", "ADDRESS", "VERSION", "REDIRECT");
+        status.getRemainingClientsList()
+                .forEach(each -> table.row(
+                        each.getId(),
+                        each.getAddress(),
+                        each.getVersion(),
+                        each.getReason().isEmpty() ? "yes" : "no: " + each.getReason()));
+        table.print(out);
+        int more = (isBack ? status.getClientsHere() : status.getClientsThere()) - status.getRemainingClientsCount();
+        if (more > 0) {
+            line(out, "and " + more + " more");
+        }
     }
 
     private static String progress(MoveStatus status, long waiting) {
@@ -181,6 +229,12 @@ final class MigrationStatusText {
     }
 
     static String of(ClientSending sending) {
+        if (!sending.getRunning()
+                && sending.getClients() + sending.getUnable() == 0
+                && sending.getProblem().isEmpty()) {
+            return "No client was redirected: " + (sending.getBack() ? "Roster" : "the source")
+                    + " has none that matches.";
+        }
         return Table.printable("Asked " + sending.getAsked() + " of " + count(sending.getClients(), "client")
                 + (sending.getBack() ? " to switch back to the source" : " to switch to Roster")
                 + (sending.getStayed() > 0

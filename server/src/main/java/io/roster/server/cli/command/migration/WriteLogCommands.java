@@ -90,6 +90,10 @@ public final class WriteLogCommands {
                         name(write.getTarget()));
             }
             print(all.addAllGaps(gaps), table, out);
+            if (!isJson() && all.getWritesCount() == 0) {
+                invocation.progress("No write was found"
+                        + (request.getSinceMs() == 0 ? "." : " since " + Table.time(request.getSinceMs()) + '.'));
+            }
             if (!isJson() && !id.isEmpty() && all.getWrites(0).hasReplaced()) {
                 out.println("Replaced: " + json(all.getWrites(0).getReplaced(), false));
             }
@@ -158,6 +162,10 @@ public final class WriteLogCommands {
                         out);
             }
             requireComplete(String.join("; ", gaps));
+            if (!isJson() && results.isEmpty()) {
+                invocation.progress(
+                        "Nothing was undone, because no write matches. List them with roster migrate writes.");
+            }
             long left = results.stream()
                     .filter(each -> !DONE.contains(each.getOutcome()))
                     .count();
