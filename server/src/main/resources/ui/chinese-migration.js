@@ -36,7 +36,6 @@ export default {
   SIDES_CONFLICT: '两个注册中心都有此项，不同之处：{0}',
   SELECTOR_IGNORED: 'Roster 保存其选择器，但向每个客户端返回所有实例',
   COPY_UNCHECKED: '其地址不在 --checked-networks 中，因此 Roster 不检查其健康状态',
-  DISABLED_IN_SOURCE: '它在源注册中心已被禁用。由迁移切换其客户端时保持禁用，客户端自行切换时则会恢复启用',
   MIXED_KINDS: '其实例在一个注册中心是持久实例，在另一个是临时实例；Nacos 只允许一种',
   GRAY_UNSUPPORTED: '源注册中心不支持灰度版本 {0}',
   CANNOT_BE_SENT: '其中 {0} 个无法主动切换；请修改它们使用的 DNS 名称或地址服务器',

@@ -37,8 +37,6 @@ public enum MigrationText implements Template {
     SIDES_CONFLICT("both registries have it, with different {0}"),
     SELECTOR_IGNORED("Roster stores its selector, but gives each client all instances"),
     COPY_UNCHECKED("Roster does not check its health, because its address is not in --checked-networks"),
-    DISABLED_IN_SOURCE("it is disabled in the source. It stays disabled if the cut-over redirects its client,"
-            + " but not if the client switches by itself"),
     MIXED_KINDS("its instances are persistent in one registry and ephemeral in the other; Nacos allows only one kind"),
     GRAY_UNSUPPORTED("the source does not support gray version {0}"),
     CANNOT_BE_SENT("{0} of them cannot be redirected; to cut them over, change their DNS name or address server"),

@@ -374,9 +374,6 @@ public final class SourceChecker {
                     }
                 } else {
                     counts.setEphemeralInstances(counts.getEphemeralInstances() + 1);
-                    if (!there.isEnabled()) {
-                        add(Kind.KIND_NOTE, subject, MigrationText.DISABLED_IN_SOURCE.of());
-                    }
                 }
             }
             if (!theirs.isEmpty()
