@@ -492,7 +492,7 @@ public final class SourceChecker {
 
         private void checkUsers(ClientReader clients) throws IOException {
             result.setLogin(clients.needsLogin());
-            if (result.getLogin() != access.isOn()) {
+            if (result.getLogin() != access.isOn() && !access.anonymous().haveGrants()) {
                 add(
                         Kind.KIND_DIFFERENCE,
                         MigrationText.SOURCE_USERS.of(),
@@ -502,8 +502,7 @@ public final class SourceChecker {
             if ((!result.getLogin() && clients.token().isEmpty()) || !access.isOn()) {
                 return;
             }
-            if (result.getLogin()
-                    && !clients.token().isEmpty()
+            if (!clients.token().isEmpty()
                     && !access.authenticator().acceptsSignatureOf(clients.token())) {
                 add(Kind.KIND_DIFFERENCE, MigrationText.LOGIN_TOKENS.of(), MigrationText.SOURCE_TOKENS_REJECTED.of());
             }

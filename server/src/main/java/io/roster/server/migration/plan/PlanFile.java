@@ -20,7 +20,10 @@ import java.util.Objects;
  */
 public record PlanFile(Path path) {
 
-    private static final int FORMAT_VERSION = 3;
+    private static final int FORMAT_VERSION = 5;
+
+/** A file has the lowest version with all of its fields, so that a downgrade keeps the migration if it can. */
+private static final int VERSION_WITHOUT_VERDICT = 3;
 
     /** The tag and the value of the checksum. */
     private static final int HEADER_BYTES = 5;
@@ -71,7 +74,7 @@ public record PlanFile(Path path) {
 
     void write(SavedMove saved) throws IOException {
         byte[] body = saved.toBuilder()
-                .setFormatVersion(FORMAT_VERSION)
+                .setFormatVersion(saved.hasVerdict() ? FORMAT_VERSION : VERSION_WITHOUT_VERDICT)
                 .setPlan(PlanEnvelope.wrap(saved.getPlan()))
                 .build()
                 .toByteArray();

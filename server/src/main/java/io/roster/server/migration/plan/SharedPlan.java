@@ -294,9 +294,8 @@ public final class SharedPlan {
                 .setVersion(plan.getVersion())
                 .setState(MoveStatus.State.STATE_FINISHED)
                 .build();
-        SavedMove next = SavedMove.newBuilder()
+        SavedMove.Builder builder = SavedMove.newBuilder(); if (isRunning && verdictVersion() > 0) { builder.setVerdict(verdict); } SavedMove next = builder
                 .setJoinedMs(joinedMs)
-                .setVerdict(verdict)
                 .setPlan(isRunning ? plan : ended)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)

@@ -264,14 +264,18 @@ public final class DurableCommands {
         long bytes = copy.overrideBytes();
         var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
         int most = registry.limits().overrides().count();
-        // Writers and migrations leave half of the room to operators.
-        long room = (long) most * registry.shards().size() / (command instanceof DurableCommand.SwapOverride ? 2 : 1);
+        double room = share(command) * most * registry.shards().size();
         if (more > 0 && store.services().overrideCount() + more > room) {
             throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
         return store.submit(command, requestKey);
     }
+
+    /** Writers and migrations leave room for operators, and their other values leave room for disabling an instance. */
+private static double share(DurableCommand<?> command) {
+ if (command instanceof DurableCommand.SwapOverride swap) { return Boolean.FALSE.equals(swap.next().values().enabled()) ? 0.75 : 0.5; }
+ return 1; }
 
     /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
     public <T extends @Nullable Object> void restore(DurableCommand<T> command, Ack<T> ack) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.SavedMove;
+import io.roster.proto.cluster.v1.SourceVerdict;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus.State;
@@ -51,7 +52,14 @@ class PlanFileTest {
         }
     }
 
-    @Test
+    @Test void onlyAVerdictRaisesTheVersion() throws IOException {
+file.write(SAVED); assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion()).isEqualTo(3);
+
+SavedMove judged = SAVED.toBuilder().setVerdict(SourceVerdict.newBuilder().setPlanId("plan").setVersion(1)).build();
+file.write(judged); assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion()).isEqualTo(5);
+assertThat(file.read()).isEqualTo(judged); }
+
+@Test
     void aFileWithoutVersionAndChecksumOpens() throws IOException {
         Files.write(path, SAVED.toByteArray());
         assertThat(file.read()).isEqualTo(SAVED);
