@@ -49,7 +49,7 @@ public final class RosterServer implements AutoCloseable {
 
     private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock) throws IOException {
         try {
-            ServerBase base = ServerBase.open(config, resources, this::logPeers, clock);
+            ServerBase base = ServerBase.open(config, resources, this::logPeers, this::hasOlderMember, clock);
             node = base.node();
             MemberSource members = config.cluster().members();
             group = members == null ? ServerGroup.ALONE : ClusterGroup.open(base, members);
@@ -84,6 +84,11 @@ public final class RosterServer implements AutoCloseable {
     /** The log stores who the members are, and calls them. So its store is built before them, and opened after them. */
     private LogPeers logPeers() {
         return group.log();
+    }
+
+    /** The registry is built before the group, but checks no metadata until that exists. */
+    private boolean hasOlderMember() {
+        return group.hasOlderMember();
     }
 
     private ServerState state() {

@@ -57,14 +57,14 @@ enum QuotaFill {
             case LONG_METADATA ->
                 register(
                         grpc,
-                        200,
+                        10,
                         i -> service(),
-                        i -> instance(i).putMetadata("zone", i + LINE_SEPARATOR.repeat(1_015)));
+                        i -> instance(i).putMetadata("zone", i + LINE_SEPARATOR.repeat(16_375)));
             case MANY_ENTRIES -> {
-                Map<String, String> entries = IntStream.range(0, 100)
+                Map<String, String> entries = IntStream.range(0, 1_400)
                         .boxed()
                         .collect(Collectors.toMap(String::valueOf, key -> LINE_SEPARATOR.repeat(8)));
-                yield register(grpc, 50, i -> service(), i -> instance(i).putAllMetadata(entries));
+                yield register(grpc, 4, i -> service(), i -> instance(i).putAllMetadata(entries));
             }
             case MANY_INSTANCES ->
                 register(grpc, 1_000, i -> service(), i -> instance(i).setCluster("c".repeat(58) + i));
@@ -84,7 +84,7 @@ enum QuotaFill {
                         http,
                         "/eureka/apps/orders",
                         HttpPort.JSON,
-                        i -> eurekaInstance(service(), address(i), "&".repeat(3_900)));
+                        i -> eurekaInstance(service(), address(i), "&".repeat(16_100)));
         };
     }
 

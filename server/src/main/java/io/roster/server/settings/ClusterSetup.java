@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.core.model.Limits;
 import io.roster.server.security.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -101,6 +102,8 @@ public final class ClusterSetup {
                 equal.put(setting.key(), values.text(setting));
             }
         }
+        // Members of release 0.5 compare it with their own default, which applies here too while they run.
+        equal.replace(Setting.MAX_METADATA_LENGTH.key(), "", String.valueOf(Limits.FORMER_METADATA_LENGTH));
         equal.put(Setting.PROMETHEUS_URL.key(), values.text(Setting.PROMETHEUS_URL));
         Path users = server.users();
         try {

@@ -24,6 +24,7 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a server: one value for each {@link Setting}, all checked by the constructor. Immutable. */
@@ -61,7 +62,7 @@ public final class ServerConfig {
                 values.count(Setting.MAX_GROUP_LENGTH),
                 values.count(Setting.MAX_NAME_LENGTH),
                 values.count(Setting.MAX_CLUSTER_LENGTH),
-                values.count(Setting.MAX_METADATA_LENGTH),
+                Limits.fixed(values.countOr(Setting.MAX_METADATA_LENGTH, Limits.DEFAULT.metadataLength())),
                 values.count(Setting.INSTANCES_PER_CLIENT),
                 values.count(Setting.SUBSCRIPTIONS_PER_CLIENT),
                 values.count(Setting.MAX_SERVICES),
@@ -169,6 +170,9 @@ public final class ServerConfig {
                 Setting.REGISTRY_BYTES_PER_CLIENT.key(),
                 String.valueOf(limits.memory().clientBytes()));
         shown.put(Setting.MAX_HELD_BYTES.key(), String.valueOf(heldBytes()));
+        shown.put(Setting.MAX_METADATA_LENGTH.key(), String.valueOf(limits.metadataLength()));
+        shown.put(
+                Setting.MAX_HTTP_HEADER_BYTES.key(), String.valueOf(httpLimits().headerBytes()));
         return shown;
     }
 
@@ -321,8 +325,19 @@ public final class ServerConfig {
 
     /** The settings of the registry itself. */
     public NodeSettings node() {
+        return nodeWith(limits);
+    }
+
+    /** The same for a running server. It accepts no instance that would be lost when its client moves to an older member. */
+    public NodeSettings node(BooleanSupplier hasOlderMember) {
+        int besideOlder = values.countOr(Setting.MAX_METADATA_LENGTH, Limits.FORMER_METADATA_LENGTH);
+        return nodeWith(
+                limits.withMetadataLimit(() -> hasOlderMember.getAsBoolean() ? besideOlder : limits.metadataLength()));
+    }
+
+    private NodeSettings nodeWith(Limits inForce) {
         return new NodeSettings(
-                limits,
+                inForce,
                 values.count(Setting.MAX_CLIENTS),
                 principalQuota(),
                 values.millis(Setting.STARTUP_GRACE),
@@ -395,7 +410,8 @@ public final class ServerConfig {
 
     public HttpLimits httpLimits() {
         return new HttpLimits(
-                (int) values.number(Setting.MAX_HTTP_HEADER_BYTES),
+                values.countOr(Setting.MAX_HTTP_HEADER_BYTES, HttpLimits.LINE_BYTES),
+                values.countOr(Setting.MAX_HTTP_HEADER_BYTES, HttpLimits.HEADER_BYTES),
                 (int) values.number(Setting.MAX_HTTP_BODY_BYTES),
                 values.number(Setting.HTTP_IDLE_TIMEOUT),
                 corsOrigins());

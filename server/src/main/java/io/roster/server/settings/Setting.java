@@ -244,9 +244,10 @@ public enum Setting {
     MAX_CLUSTER_LENGTH(Group.REGISTRY_LIMITS, "64", ValueType.LENGTH, "Maximum length of a cluster name."),
     MAX_METADATA_LENGTH(
             Group.REGISTRY_LIMITS,
-            "1024",
+            "",
             ValueType.LENGTH,
-            "Maximum length of an instance's metadata, all keys and values together."),
+            "Maximum length of an instance's metadata, all keys and values together. If it is not set, the limit"
+                    + " is 16384, or 1024 until all members of the cluster run release 0.6."),
     INSTANCES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
             "10000",
@@ -397,9 +398,10 @@ public enum Setting {
                     + " more only if max-connections is lowered."),
     MAX_HTTP_HEADER_BYTES(
             Group.HTTP,
-            "16384",
+            "",
             ValueType.bytes(1_024, 1 << 20),
-            "Maximum size of the request line of an HTTP request, and of all its headers together."),
+            "Maximum size of the request line of an HTTP request, and of all its headers together. If it is not"
+                    + " set, the line may have 65536 bytes and the headers 16384."),
     MAX_HTTP_BODY_BYTES(
             Group.HTTP, "33554432", ValueType.bytes(1, 64 << 20), "Maximum size of the body of an HTTP request."),
     MAX_UDP_SUBSCRIBERS(

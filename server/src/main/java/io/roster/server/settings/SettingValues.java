@@ -139,6 +139,11 @@ final class SettingValues {
         return (int) number(setting);
     }
 
+    /** The same for a setting that may have no value. */
+    int countOr(Setting setting, int absent) {
+        return text(setting).isEmpty() ? absent : count(setting);
+    }
+
     /** The value of a setting that is a time, in milliseconds. */
     long millis(Setting setting) {
         return number(setting);

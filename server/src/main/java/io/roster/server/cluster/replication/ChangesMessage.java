@@ -7,7 +7,9 @@ import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
@@ -22,9 +24,13 @@ final class ChangesMessage {
     /** Instances in one message: less than about 100 KB, unless their metadata is long. */
     private static final int MAX_INSTANCES = 500;
 
+    /** The estimated memory of the registrations in one message. It ends a message of instances with long metadata. */
+    static final long MAX_BYTES = 2 << 20;
+
     private final RegistryShard shard;
     private final ClaimChanges.Builder changes = ClaimChanges.newBuilder();
     private int instances;
+    private long bytes;
 
     ChangesMessage(RegistryShard shard) {
         this.shard = shard;
@@ -55,7 +61,7 @@ final class ChangesMessage {
     }
 
     boolean isFull() {
-        return instances >= MAX_INSTANCES;
+        return instances >= MAX_INSTANCES || bytes >= MAX_BYTES;
     }
 
     /**
@@ -81,7 +87,11 @@ final class ChangesMessage {
         ClaimsBuilder builder = new ClaimsBuilder(claims);
         for (; !isFull() && keys.hasNext(); instances++) {
             InstanceKey key = keys.next();
-            builder.add(key, shard.claims(service, key));
+            List<Registration> all = shard.claims(service, key);
+            builder.add(key, all);
+            for (Registration each : all) {
+                bytes += MemoryLimits.of(each.instance());
+            }
             for (Tombstone tombstone : shard.tombstones().of(service, key)) {
                 claims.addTombstones(ClaimMapper.replicated(tombstone));
             }

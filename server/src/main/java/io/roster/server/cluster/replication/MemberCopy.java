@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.RemoteClients;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.storage.format.StoredMapper;
@@ -50,11 +51,19 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
                 .map(Registration.class::cast)
                 .collect(Collectors.groupingBy(Registration::service));
         Stream<FormerClaims> registrations = claims.entrySet().stream()
-                .flatMap(service -> Lists.partition(service.getValue(), CLAIMS_PER_MESSAGE).stream()
+                .flatMap(service -> parts(service.getValue()).stream()
                         .map(part -> FormerClaims.newBuilder()
                                 .addServices(message(service.getKey(), part))
                                 .build()));
         return Stream.concat(Stream.of(head), registrations).iterator();
+    }
+
+    private static List<List<Registration>> parts(List<Registration> claims) {
+        long largest = claims.stream()
+                .mapToLong(each -> MemoryLimits.of(each.instance()))
+                .max()
+                .orElse(1);
+        return Lists.partition(claims, (int) Math.min(CLAIMS_PER_MESSAGE, 1 + ChangesMessage.MAX_BYTES / largest));
     }
 
     private Stream<RemoteClients> all() {

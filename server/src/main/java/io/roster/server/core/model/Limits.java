@@ -6,18 +6,20 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
 /**
  * The limits of the registry, and the checks of names and values that all protocols share. Each check throws a
- * {@link RegistryException} with INVALID_ARGUMENT that names the field, its value and what was expected. Immutable;
+ * {@link RegistryException} with INVALID_ARGUMENT that names the field, its value and what was expected. Immutable but for
+ * the metadata limit, which can follow the cluster version;
  * thread: any.
  *
  * @param namespaceLength longest namespace, characters
  * @param groupLength longest group
  * @param nameLength longest service name
  * @param clusterLength longest cluster name
- * @param metadataLength longest metadata of an instance, all keys and values together
+ * @param metadataLimit longest metadata of an instance, all keys and values together
  * @param instancesPerClient how many instances one client may register
  * @param subscriptionsPerClient how many subscriptions one stream may have
  * @param services how many services the server holds, including those that only have subscribers
@@ -33,7 +35,7 @@ public record Limits(
         int groupLength,
         int nameLength,
         int clusterLength,
-        int metadataLength,
+        IntSupplier metadataLimit,
         int instancesPerClient,
         int subscriptionsPerClient,
         int services,
@@ -44,12 +46,15 @@ public record Limits(
         HeartbeatLimits heartbeats,
         CheckedNetworks checked) {
 
+    /** The default of release 0.5, and of Nacos. */
+    public static final int FORMER_METADATA_LENGTH = 1_024;
+
     public static final Limits DEFAULT = new Limits(
             64,
             128,
             512,
             64,
-            1_024,
+            fixed(16_384),
             10_000,
             10_000,
             1_000_000,
@@ -60,6 +65,42 @@ public record Limits(
             HeartbeatLimits.DEFAULT,
             CheckedNetworks.REMOTE);
 
+    private record Fixed(int value) implements IntSupplier {
+        @Override
+        public int getAsInt() {
+            return value;
+        }
+    }
+
+    /** A limit that never changes. */
+    public static IntSupplier fixed(int value) {
+        return new Fixed(value);
+    }
+
+    /** The metadata limit that is in force now. */
+    public int metadataLength() {
+        return metadataLimit.getAsInt();
+    }
+
+    /** These limits with another one for metadata. */
+    public Limits withMetadataLimit(IntSupplier limit) {
+        return new Limits(
+                namespaceLength,
+                groupLength,
+                nameLength,
+                clusterLength,
+                limit,
+                instancesPerClient,
+                subscriptionsPerClient,
+                services,
+                instances,
+                overrides,
+                memory,
+                selfPreservation,
+                heartbeats,
+                checked);
+    }
+
     /** These limits with one maximum length for all texts. Saved data needs it: other limits may have accepted it. */
     public Limits withLengths(int length) {
         return new Limits(
@@ -67,7 +108,7 @@ public record Limits(
                 length,
                 length,
                 length,
-                length,
+                fixed(length),
                 instancesPerClient,
                 subscriptionsPerClient,
                 services,
@@ -182,6 +223,7 @@ public record Limits(
 
     /** Checks metadata. */
     public Map<String, String> metadata(Map<String, String> metadata) {
+        int metadataLength = metadataLength();
         int length = 0;
         Map.Entry<String, String> invalid = null;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {

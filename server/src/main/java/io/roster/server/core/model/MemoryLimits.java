@@ -27,10 +27,6 @@ public record MemoryLimits(long registryBytes, long clientBytes) {
     /** A character takes one or two bytes. */
     private static final long CHARACTER = 2;
 
-    /** The longest fields, and the metadata that repeats them. */
-    private static final long MOST_OF_EUREKA =
-            2 * (CHARACTER * EurekaFields.MAX_LENGTH + METADATA_ENTRY * EurekaFields.MAX_ENTRIES);
-
     /** The memory of a service without registrations. */
     public static long of(ServiceName service) {
         return SERVICE
@@ -38,14 +34,6 @@ public record MemoryLimits(long registryBytes, long clientBytes) {
                         * (service.namespace().length()
                                 + service.group().length()
                                 + service.name().length());
-    }
-
-    /** The most memory that the registration of an instance with metadata of this length can use. */
-    public static long mostOf(int metadataLength) {
-        return REGISTRATION
-                + CHARACTER * Limits.IP_LENGTH
-                + (METADATA_ENTRY + CHARACTER) * (metadataLength + 1L)
-                + MOST_OF_EUREKA;
     }
 
     /** The memory of the registration of an instance. */

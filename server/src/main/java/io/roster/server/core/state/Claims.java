@@ -42,9 +42,6 @@ final class Claims {
     private final StampClock stamps;
     private final EurekaIds eurekaIds;
 
-    /** The most memory that one registration can use. */
-    private final long maxBytes;
-
     private Consumer<Registration> savedEnded = claim -> {};
 
     Claims(
@@ -59,7 +56,6 @@ final class Claims {
         this.limits = limits;
         this.counters = counters;
         this.stamps = new StampClock(clock::nowMs, epoch);
-        this.maxBytes = MemoryLimits.mostOf(limits.metadataLength());
     }
 
     void onSavedEnded(Consumer<Registration> listener) {
@@ -68,7 +64,10 @@ final class Claims {
 
     /** Refuses requests that cannot all be accepted, before one of them takes effect. */
     void check(ServiceName name, @Nullable ServiceState service, List<RegistrationRequest> requests) {
-        long mostBytes = requests.size() * maxBytes;
+        long mostBytes = MemoryLimits.of(name);
+        for (RegistrationRequest request : requests) {
+            mostBytes += MemoryLimits.of(request.instance());
+        }
         boolean isNearLimit = counters.claims.get() + requests.size() > limits.instances()
                 || counters.bytes.get() + mostBytes > limits.memory().registryBytes();
         for (RegistrationRequest request : requests) {

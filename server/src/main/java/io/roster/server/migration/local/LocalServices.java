@@ -110,7 +110,7 @@ public final class LocalServices {
         Limits limits = registry.limits();
         limits.key(instance.key().ip(), instance.key().port(), instance.key().cluster());
         // The metadata that repeats Eureka's fields has its own limit.
-        int more = EurekaMetadata.isIn(instance) ? EurekaFields.MAX_LENGTH : 0;
+        int more = EurekaMetadata.isIn(instance) ? Math.max(EurekaFields.MAX_LENGTH, limits.metadataLength()) : 0;
         limits.withLengths(IntMath.saturatedAdd(limits.metadataLength(), more)).metadata(instance.metadata());
         limits.checkRules(instance);
     }

@@ -5,9 +5,17 @@ package io.roster.server.transport.http;
 /**
  * The limits of HTTP requests and connections.
  *
- * @param headerBytes the maximum size of the request line, and of all headers together
+ * @param lineBytes the maximum size of the request line
+ * @param headerBytes the maximum size of all headers together
  * @param bodyBytes the maximum size of the body
  * @param idleMs the time after which an idle connection is closed
  * @param origins the origins whose web pages may use the port
  */
-public record HttpLimits(int headerBytes, int bodyBytes, long idleMs, CorsOrigins origins) {}
+public record HttpLimits(int lineBytes, int headerBytes, int bodyBytes, long idleMs, CorsOrigins origins) {
+
+    /** The default. Nacos 1.x sends metadata in the query, where punctuation takes three bytes for each character. */
+    public static final int LINE_BYTES = 64 << 10;
+
+    /** The default. */
+    public static final int HEADER_BYTES = 16 << 10;
+}

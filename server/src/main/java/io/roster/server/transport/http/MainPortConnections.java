@@ -38,7 +38,7 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
         this.port = port;
         this.tls = port.tls() == null ? null : TlsContexts.forHttp(port.tls());
         this.decoding = new HttpDecoderConfig()
-                .setMaxInitialLineLength(limits.headerBytes())
+                .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
         this.connections = connections;
         this.handler = handler;

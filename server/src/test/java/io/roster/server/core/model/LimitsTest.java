@@ -111,9 +111,9 @@ class LimitsTest {
     @Test
     void theMetadataLimitCountsAllKeysAndValues() {
         InstanceKey key = LIMITS.key("10.0.0.1", 80, "");
-        Map<String, String> full = Map.of("a", "x".repeat(511), "b", "y".repeat(511));
+        Map<String, String> full = Map.of("a", "x".repeat(8_191), "b", "y".repeat(8_191));
         assertThat(LIMITS.instance(key, 1, true, true, full).metadata()).isEqualTo(full);
-        Map<String, String> more = Map.of("a", "x".repeat(511), "b", "y".repeat(512));
+        Map<String, String> more = Map.of("a", "x".repeat(8_191), "b", "y".repeat(8_192));
         refused("metadata", () -> LIMITS.instance(key, 1, true, true, more));
     }
 

@@ -386,7 +386,7 @@ class EurekaTest extends Sites {
                 instance("orders", "a", 1).put("ipAddr", ""),
                 instance("orders", "a", 1).put("port", "eighty"),
                 instance("orders", "a", 1).put("vipAddress", "a\u0001b"),
-                instance("orders", "a".repeat(5_000), 1));
+                instance("orders", "a".repeat(17_000), 1));
         assertThat(bad.stream().map(each -> eureka.tryToRegister(each).status()))
                 .containsOnly(400);
         assertThat(Stream.of(

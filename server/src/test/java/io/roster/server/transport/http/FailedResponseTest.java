@@ -54,7 +54,7 @@ class FailedResponseTest {
                 null,
                 new PortLimits(
                         new ConnectionLimit("port", 10, 10, System::nanoTime), memory, UnreadResponses.unlimited()));
-        HttpLimits limits = new HttpLimits(8_192, 1_000, 60_000, CorsOrigins.NONE);
+        HttpLimits limits = new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE);
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);
                 HttpEndpoint http = HttpEndpoint.open(
                         port, 10, limits, AccessControl.off(), loops, new Workers(), () -> router, new NoHttp2())) {

@@ -230,7 +230,7 @@ class DurableApiTest {
                     .as(threshold)
                     .isEqualTo(400);
         }
-        assertThat(server.post(api + "/instance" + INSTANCE + "&metadata=key=" + "x".repeat(2_000))
+        assertThat(server.post(api + "/instance" + INSTANCE + "&metadata=key=" + "x".repeat(17_000))
                         .status())
                 .isEqualTo(400);
         assertThat(server.get("/v3/admin/ns/service?serviceName=db").status()).isEqualTo(400);

@@ -80,7 +80,7 @@ public final class NacosHttpProvider implements WireProvider {
             HttpEndpoint http = HttpEndpoint.open(
                     new PortConfig(any, null, null, limits),
                     10,
-                    new HttpLimits(8_192, 1_000, 60_000, CorsOrigins.NONE),
+                    new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE),
                     AccessControl.off(),
                     loops,
                     new Workers(),

@@ -106,7 +106,7 @@ class ServerApiTest {
 
     @Test
     void headersOverTheLimitAreRefused() {
-        assertThat(server.get("/v1/ns/instance/list?serviceName=" + "x".repeat(20_000))
+        assertThat(server.get("/v1/ns/instance/list?serviceName=" + "x".repeat(70_000))
                         .status())
                 .isEqualTo(414);
         assertThat(server.bare("GET", "/health/live", "", "X-Long", "x".repeat(20_000))

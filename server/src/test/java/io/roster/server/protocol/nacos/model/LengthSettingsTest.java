@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A text that is too long is rejected with the name of the setting that allows more, on both kinds of protocol. */
 class LengthSettingsTest {
 
-    private static final String LONG = "x".repeat(2_000);
+    private static final String LONG = "x".repeat(20_000);
 
     private final Limits limits = Limits.DEFAULT;
     private final NacosDecoder nacos = new NacosDecoder(limits);

@@ -69,8 +69,8 @@ class NacosDecoderTest {
         bad(instance -> instance.ip = "", "'ip' is illegal, illegal characters should not appear in the param.");
         bad(instance -> instance.ip = "i".repeat(129), "'ip' is illegal, the param length should not exceed 128.");
         bad(
-                instance -> instance.metadata = Map.of("k", "v".repeat(1_024)),
-                "'metadata' is illegal, the param length should not exceed 1024.");
+                instance -> instance.metadata = Map.of("k", "v".repeat(16_384)),
+                "'metadata' is illegal, the param length should not exceed 16384.");
     }
 
     @Test
