@@ -81,6 +81,11 @@ groups:
         for: 2m
         annotations:
           summary: "{{ $value }} subscribed services on {{ $labels.instance }} have no healthy instance; only 100 have their own alert"
+      - alert: RosterClientsRejected
+        expr: roster_rejected_clients > 0
+        for: 5m
+        annotations:
+          summary: "{{ $value }} clients cannot register at {{ $labels.instance }}; roster status names them"
       - alert: RosterRemovalsHeld
         expr: roster_held_removals > 0
         for: 2m

@@ -130,7 +130,7 @@ export async function logOut() {
   // A late renewal would set the cookie again.
   await Promise.allSettled([lastSession]);
   clearInterval(renewalTimer);
-  await send('/ui/logout', form, '');
+  return send('/ui/logout', form, '');
 }
 
 let source = null;

@@ -4,6 +4,7 @@
 // The frame of the console: login, navigation and the page that the address names.
 import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
+import { CredentialWarnings, showWarnings } from './credential-warnings.js';
 import { access, Action, Badge, Commands, Failure, Form, may, mayEverywhere, Progress } from './parts.js';
 import { NamespaceSelector } from './namespace-selector.js';
 import { QuickFind } from './quick-find.js';
@@ -167,7 +168,7 @@ function App() {
   };
   document.title = `${rest.length ? rest[rest.length - 1] : title} - Roster`;
   const leave = async () => {
-    await logOut();
+    showWarnings({ warnings: await logOut() });
     keepDraftsOf('');
     forgetCalls();
     setState('login');
@@ -196,4 +197,4 @@ function App() {
     </main>`;
 }
 
-continueSignOn().then(() => render(html`<${App} />`, document.getElementById('app')));
+continueSignOn().then(() => render(html`<${App} /><${CredentialWarnings} />`, document.getElementById('app')));

@@ -5,6 +5,8 @@
 export default {
   INHERITED: '此命名空间中没有该服务已启用的实例，因此继承 {0} 的实例',
   NOT_REGISTERED: '该服务没有此地址的实例',
+  REGISTRATION_REJECTED: '{0} 上的客户端无法注册到该服务（被拒绝的请求：{1}）：{2}',
+  CLIENT_REJECTED: '{0} 上的客户端在识别其服务之前被拒绝（被拒绝的请求：{1}）：{2}',
   IN_OTHER_CLUSTER: '此地址注册在集群 {0}，而不是所请求的集群',
   PERSISTENT: '它是持久化实例',
   REGISTERED_WITH_SERVER: '客户端 {0} 经由服务器 {1} 注册了它',

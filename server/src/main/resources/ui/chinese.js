@@ -321,6 +321,7 @@ export const chinese = {
   'Listeners: {0}': '监听者：{0}',
   'Log in': '登录',
   'Log in with {0}': '通过 {0} 登录',
+  'The change is incomplete': '更改未完全生效',
   'Log out': '退出',
   'Logins and data access': '登录与数据访问',
   'Many instances were lost at once. Self-preservation keeps some of them listed.':
@@ -441,6 +442,7 @@ export const chinese = {
   'Recent changes': '最近变更',
   'Refresh': '刷新',
   'Registered instances': '已注册的实例',
+  'Rejected clients': '被拒绝的客户端',
   'Rejected configurations': '被拒绝的配置',
   'Rejections may be missing.': '拒绝信息可能不全。',
   'Remove': '移除',

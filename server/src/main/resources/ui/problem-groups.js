@@ -14,7 +14,9 @@ import { count, number, t } from './text.js';
  * @typedef {{name: string, link: string, place?: string, detail: string}} Row
  * @typedef {{title: string, kind: string, rows: Row[], total?: number, isCut?: boolean}} Group
  * @typedef {{service: Service, config: ConfigKey, failing?: number, instances?: number}} Entry
- * @typedef {{groups?: {kind: string, entries: Entry[], total: number}[], truncated?: boolean}} Found
+ * @typedef {{host: string, user?: string, service?: Service, reason: string}} RejectedClient
+ * @typedef {{groups?: {kind: string, entries: Entry[], total: number}[], truncated?: boolean,
+ *   rejectedClients?: {clients: RejectedClient[], total: number}}} Found
  * @typedef {{problems?: {member?: string, kind: string, reason: string, remedy?: string}[]}} Report
  * @typedef {{rollouts?: {key: ConfigKey, percent?: number, reached?: number, programs?: number, paused?: boolean}[],
  *   more?: boolean}} Rollouts
@@ -61,6 +63,14 @@ const suspended = ({ service }) => serviceRow(service, t('instances of lost clie
 /** @type {(entry: Entry) => Row} */
 const rejected = ({ config, failing }) =>
   configRow(config, t('listeners that rejected it: {0}', count(failing)), 'listeners');
+
+/** @type {(client: RejectedClient) => Row} */
+const clientRow = ({ host, user, service, reason }) => ({
+  name: joined(host, user, service?.name),
+  link: service ? serviceHref(service) : href('audit'),
+  place: service && placeOf(service),
+  detail: reason,
+});
 
 /** @type {Record<string, string>} */
 export const memberProblems = {
@@ -120,10 +130,12 @@ export function problemGroups({ found, report, rollouts, drains = [] }) {
     const sent = found?.groups?.find((each) => each.kind === name);
     return { title, kind, rows: sent?.entries.map(row) ?? [], total: sent?.total, isCut: found?.truncated };
   };
+  const { clients = [], total } = found?.rejectedClients ?? {};
   return [
     group('KIND_NO_HEALTHY_INSTANCE', t('No healthy instance'), 'bad', unhealthy),
     group('KIND_NO_INSTANCE_FOR_SUBSCRIBER', t('No instance to call'), 'bad', unavailable),
     { title: t('Server problems'), kind: 'bad', rows: memberRows(report) },
+    { title: t('Rejected clients'), kind: 'warn', rows: clients.map(clientRow), total },
     group('KIND_SUSPENDED_EVICTIONS', t('Suspended evictions'), 'warn', suspended),
     group('KIND_REJECTED_CONFIG', t('Rejected configurations'), 'warn', rejected),
     group('KIND_UNHEALTHY_INSTANCES', t('Partly unhealthy'), 'warn', unhealthy),

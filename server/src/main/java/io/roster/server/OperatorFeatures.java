@@ -11,11 +11,13 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.OverviewGrpc;
 import io.roster.server.admin.access.AccessCalls;
 import io.roster.server.admin.access.AuditCalls;
+import io.roster.server.admin.access.RecentUsers;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.backup.Backups;
 import io.roster.server.admin.clients.ClientCalls;
+import io.roster.server.admin.clients.ClientRejections;
 import io.roster.server.admin.console.Console;
 import io.roster.server.admin.diagnosis.AddressProblems;
 import io.roster.server.admin.diagnosis.Callers;
@@ -86,6 +88,7 @@ public final class OperatorFeatures {
     private final Supplier<List<Problem>> problems;
     private final Lane overviewLane;
     private final Problems overviewProblems;
+    private final ClientRejections rejections;
     private final Supplier<Metrics> metrics = Suppliers.memoize(this::newMetrics);
 
     private record Calls(List<ProtectedService> definitions, ExplainRoute explain) implements Feature {
@@ -110,8 +113,9 @@ public final class OperatorFeatures {
         this.workers = parts.workers;
         this.problems = problems;
         this.overviewLane = workers.open(OverviewCalls.PURPOSE);
+        this.rejections = new ClientRejections(access, others);
         this.overviewProblems = new Problems(
-                access, registry, fanouts, parts.configs.store, node.configClients(), others, overviewLane);
+                access, registry, fanouts, parts.configs.store, node.configClients(), rejections, others, overviewLane);
     }
 
     /**
@@ -132,8 +136,8 @@ public final class OperatorFeatures {
         var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
         var states = new InstanceStates(registry, results, others, workers);
-        var explanations =
-                new Explanations(registry, access, fanouts, results, states, addresses, dns, eureka, workers);
+        var explanations = new Explanations(
+                registry, access, fanouts, results, states, addresses, rejections, dns, eureka, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);
         return new Calls(
                 List.of(
@@ -196,7 +200,7 @@ public final class OperatorFeatures {
     private ProtectedService operatorService(
             HealthCalls health, InstanceStates states, PropagationCalls propagation, DrainCalls drains) {
         var rejected = new RejectedConfigs(overviewProblems, node.configClients());
-        var reports = new ProblemReports(problems, members, fanouts, rejected, workers);
+        var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());
         new ServerCalls(access, registry, node.startupGrace(), others, parts.control, reports).addTo(methods);
         new MembershipCalls(access, members, parts.durableLog).addTo(methods);
@@ -217,7 +221,7 @@ public final class OperatorFeatures {
         propagation.addTo(methods);
         methods.later(OperatorGrpc.getDrainMethod(), drains::drainOne);
         new HistoryCalls(access, registry, decoder).addTo(methods);
-        AccessCalls.addTo(methods, parts.accounts);
+        AccessCalls.addTo(methods, parts.accounts, new RecentUsers(access, others, workers));
         new AuditCalls(access, members, workers).addTo(methods);
         return forOperators(methods);
     }

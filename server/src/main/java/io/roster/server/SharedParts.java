@@ -127,6 +127,6 @@ public final class SharedParts {
         clients = new ClientOperations(access, node.clients(), fanouts);
         discoveryClients = new DiscoveryClients();
         health = new HealthOperations(registry, commands, access, node.activeChecks());
-        accounts = new AccessOperations(access);
+        accounts = new AccessOperations(access, members);
     }
 }

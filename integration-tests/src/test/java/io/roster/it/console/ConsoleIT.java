@@ -174,6 +174,21 @@ class ConsoleIT {
     }
 
     @Test
+    void rejectedClientsAndAnIncompleteLogoutAreShown() throws Exception {
+        Path users = Files.writeString(folder.resolve("users.json"), """
+                {"users": [{"name": "operator", "password": "HASH", "grants": [{"role": "operate", "namespace": "*"}]}]}
+                """.replace("HASH", Secured.passwordHash()));
+        try (TestServer server = TestServer.start(
+                "--users",
+                users.toString(),
+                "--data-dir",
+                folder.resolve("data").toString(),
+                "--durable=false")) {
+            run("rejections", server.port());
+        }
+    }
+
+    @Test
     void eachRoleSeesWhatItMayDo() throws Exception {
         String hash = Secured.passwordHash();
         Path users = Files.writeString(folder.resolve("users.json"), """

@@ -77,6 +77,15 @@ class LdapClientsIT {
     }
 
     @Test
+    void theRevocationOfAMisspelledNameHasAWarning() throws Exception {
+        String revoke = "/roster.v1.Operator/RevokeLogins";
+        assertThat(basic("developer:secret", "public-orders")).isEqualTo(200);
+
+        assertThat(asAdmin("POST", revoke, "{\"user\": \"corp#develper\"}")).contains("may be misspelled");
+        assertThat(asAdmin("POST", revoke, "{\"user\": \"corp#developer\"}")).isEqualToIgnoringWhitespace("{}");
+    }
+
+    @Test
     void aLogoutIsAudited() throws Exception {
         String cookie = post("/ui/login", "user=operator&password=secret")
                 .headers()

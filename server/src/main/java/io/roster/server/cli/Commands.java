@@ -134,7 +134,7 @@ final class Commands {
     private static String logOut() {
         try {
             ClientCommands.logOut();
-            return "Logged out.";
+            return "Logged out. The saved token is deleted, but not revoked: a copy of it stays valid.";
         } catch (IOException failure) {
             throw new ConfigException(PrivateFiles.problem(failure));
         }

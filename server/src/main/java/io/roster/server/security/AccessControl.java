@@ -57,6 +57,7 @@ public final class AccessControl implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
     private final AuditLog audit = new AuditLog();
+    private final RejectedClients rejected = new RejectedClients(() -> System.nanoTime() / 1_000_000);
     private final KnownUsers users;
     private final Authenticator authenticator;
     private final AnonymousClients anonymous;
@@ -411,6 +412,11 @@ public final class AccessControl implements AutoCloseable {
     /** All users, tokens and certificates, sorted by name; empty if authentication is off. */
     public List<PrincipalView> principals() {
         return users.directory().views();
+    }
+
+    /** Where each protocol reports the results of registrations. */
+    public RejectedClients rejected() {
+        return rejected;
     }
 
     public AuditLog audit() {

@@ -98,6 +98,20 @@ public enum ErrorText implements Template {
     CREDENTIAL_REVOKED("the login, token or certificate was revoked; log in again, or use a new one"),
     LOGIN_OUTDATED(
             "a secret is withheld, because the login has expired or its password or key has changed; log in again"),
+    TOO_MANY_LOGOUTS("there are too many recent logouts"),
+    LOGOUT_NOT_STORED("You are logged out, but a copy of your cookie may still work on other members or"
+            + " after a restart, because the logout was not stored ({0}). To end all your logins, an"
+            + " operator can run: roster user revoke {1}"),
+    ONLY_THIS_USERS_FILE("The other members still accept the old credential of {0}, because only the users file"
+            + " of {1} was changed. Copy that file to them, unless they share it."),
+    HIDDEN_BY_USERS_FILE("The credential and grants of {0} stay as they were, because the users file has an"
+            + " entry with that name. Change or remove that entry."),
+    NACOS_TOKENS_STAY("Tokens that Nacos issues for {0} stay valid, because --nacos-tokens is on. Change the"
+            + " password in Nacos too. To reject all these tokens, revoke the logins of the user."),
+    MEMBERS_KEEP_CREDENTIAL("These members cannot be reached, and may accept the old credential until they are"
+            + " connected again: {0}."),
+    USER_NOT_SEEN("The name {0} may be misspelled: no server reports a recent login or request under it."
+            + " Compare it with the names in the audit log."),
     NO_USER_TO_REVOKE("there is no user {0}. For a user of LDAP or single sign-on, write PROVIDER#NAME"),
     HAS_NO_LOGINS("{0} is a token or a certificate, so it has no logins to revoke; replace or remove it instead"),
     NO_SUCH_PROVIDER("there is no identity provider {0} in the users file"),

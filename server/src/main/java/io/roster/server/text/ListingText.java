@@ -6,6 +6,8 @@ package io.roster.server.text;
 public enum ListingText implements Template {
     INHERITED("the service has no enabled instance in this namespace, so it inherits those of {0}"),
     NOT_REGISTERED("the service has no instance with this address"),
+    REGISTRATION_REJECTED("a client at {0} cannot register in this service (rejected requests: {1}): {2}"),
+    CLIENT_REJECTED("a client at {0} is rejected before its service is known (rejected requests: {1}): {2}"),
     IN_OTHER_CLUSTER("this address is registered in cluster {0}, not in the requested cluster"),
     PERSISTENT("it is a persistent instance"),
     REGISTERED_WITH_SERVER("client {0} registered it through server {1}"),

@@ -4,11 +4,14 @@ package io.roster.server.admin.access;
 
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.CreateTokenResponse;
+import io.roster.proto.v1.DeleteTokenResponse;
+import io.roster.proto.v1.DeleteUserResponse;
 import io.roster.proto.v1.Grant;
 import io.roster.proto.v1.ListPrincipalsResponse;
 import io.roster.proto.v1.ListUserRolesResponse;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
+import io.roster.proto.v1.RevokeLoginsRequest;
 import io.roster.proto.v1.RevokeLoginsResponse;
 import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.admin.api.UnaryMethods;
@@ -24,6 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.PrincipalView;
+import io.roster.server.security.principal.Role;
+import io.roster.server.text.ErrorText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about users and tokens. Thread: any. */
 public final class AccessCalls {
@@ -32,7 +42,8 @@ public final class AccessCalls {
 
     private AccessCalls() {}
 
-    public static void addTo(UnaryMethods methods, AccessOperations operations) {
+    public static void addTo(UnaryMethods methods, AccessOperations operations, RecentUsers recent) {
+        CredentialWarnings warnings = operations.warnings();
         methods.now(
                 OperatorGrpc.getListPrincipalsMethod(),
                 (request, caller) -> ListPrincipalsResponse.newBuilder()
@@ -46,7 +57,11 @@ public final class AccessCalls {
                     caller, "SetUser", user.getName(), AuditDetails.of(grants, user.getRolesList()), editor -> {
                         SetUserResponse.Builder response = SetUserResponse.newBuilder();
                         if (password != null && editor.accounts().find(user.getName()) != null) {
-                            response.setNotice(LoginRevoker.afterPasswordChange(user.getName()));
+                            response.setNotice(LoginRevoker.afterPasswordChange(user.getName()))
+                                    .addAllWarnings(
+                                            CredentialWarnings.encode(warnings.ofAssignedPassword(user.getName())));
+                        } else if (editor.accounts().find(user.getName()) != null) {
+                            response.addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(user.getName())));
                         }
                         return editor.setUser(user.getName(), password, grants, user.getRolesList())
                                 .thenApply(done -> response.build());
@@ -54,19 +69,17 @@ public final class AccessCalls {
         });
         methods.later(
                 OperatorGrpc.getRevokeLoginsMethod(),
-                (whose, caller) -> whose.hasProvider()
-                        ? operations
-                                .revokeProvider(caller, whose.getProvider())
-                                .thenApply(done -> RevokeLoginsResponse.getDefaultInstance())
-                        : operations
-                                .revokeUser(caller, whose.getUser())
-                                .thenApply(isAbsent -> RevokeLoginsResponse.newBuilder()
-                                        .setAbsent(isAbsent)
-                                        .build()));
-        methods.empty(
+                (whose, caller) -> revoke(operations, recent, whose, caller)
+                        .thenApply(response -> response.addAllWarnings(
+                                        CredentialWarnings.encode(warnings.ofDurableChange()))
+                                .build()));
+        methods.later(
                 OperatorGrpc.getDeleteUserMethod(),
-                (user, caller) -> operations.change(
-                        caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName())));
+                (user, caller) -> operations.change(caller, "DeleteUser", user.getName(), editor -> {
+                    var response = DeleteUserResponse.newBuilder()
+                            .addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(user.getName())));
+                    return editor.deleteUser(user.getName()).thenApply(done -> response.build());
+                }));
         methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
             String name = request.getRole().getName();
             var grants = grants(name, request.getRole().getGrantsList());
@@ -94,10 +107,29 @@ public final class AccessCalls {
                             .setToken(token.secret())
                             .build());
         });
-        methods.empty(
+        methods.later(
                 OperatorGrpc.getDeleteTokenMethod(),
-                (token, caller) -> operations.change(
-                        caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName())));
+                (token, caller) -> operations.change(caller, "DeleteToken", token.getName(), editor -> {
+                    var response = DeleteTokenResponse.newBuilder()
+                            .addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(token.getName())));
+                    return editor.deleteToken(token.getName()).thenApply(done -> response.build());
+                }));
+    }
+
+    private static CompletableFuture<RevokeLoginsResponse.Builder> revoke(
+            AccessOperations operations, RecentUsers recent, RevokeLoginsRequest whose, Caller caller) {
+        RevokeLoginsResponse.Builder response = RevokeLoginsResponse.newBuilder();
+        if (whose.hasProvider()) {
+            return operations.revokeProvider(caller, whose.getProvider()).thenApply(done -> response);
+        }
+        return operations
+                .revokeUser(caller, whose.getUser())
+                .thenAccept(response::setAbsent)
+                .thenCompose(done -> recent.isUnknown(whose.getUser()))
+                .thenApply(isUnknown -> isUnknown
+                        ? response.addAllWarnings(
+                                CredentialWarnings.encode(List.of(ErrorText.USER_NOT_SEEN.of(whose.getUser()))))
+                        : response);
     }
 
     private static ListUserRolesResponse roles(Accounts accounts) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.access;
 
+import io.roster.server.cluster.member.Members;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditLog;
@@ -21,9 +22,15 @@ import java.util.function.Function;
 public final class AccessOperations {
 
     private final AccessControl access;
+    private final CredentialWarnings warnings;
 
-    public AccessOperations(AccessControl access) {
+    public AccessOperations(AccessControl access, Members members) {
         this.access = access;
+        this.warnings = new CredentialWarnings(access, members);
+    }
+
+    public CredentialWarnings warnings() {
+        return warnings;
     }
 
     /** All users, tokens and certificates. */

@@ -3,7 +3,9 @@
 package io.roster.server.admin.console;
 
 import com.google.common.base.CharMatcher;
+import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.Feature;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;
@@ -11,10 +13,14 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginService;
+import io.roster.server.security.authentication.Logout;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
@@ -209,15 +215,31 @@ public final class Console implements Feature {
                 });
     }
 
+    /** Responds with a list of warnings. The status is 200 in any case, because this browser is logged out. */
     private void logOut(Exchange exchange) {
         String token = SessionCookie.read(exchange);
         LoginService logins = access.logins();
-        if (token != null && logins != null) {
-            access.auditLogout(token, exchange.from());
-            logins.end(token);
-        }
         SessionCookie.delete(exchange);
-        exchange.json(200, List.of());
+        if (token == null || logins == null) {
+            exchange.json(200, List.of());
+            return;
+        }
+        access.auditLogout(token, exchange.from());
+        Logout logout = logins.end(token);
+        if (logout == null) {
+            exchange.json(200, List.of());
+            return;
+        }
+        exchange.answerWhenDone(access.revoker().logOut(logout), failure -> {
+            List<Sentence> warnings = failure == null
+                    ? new CredentialWarnings(access, members).ofDurableChange()
+                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), logout.user()));
+            exchange.json(
+                    200,
+                    warnings.stream()
+                            .map(each -> Map.of("text", each.text(), "codedText", HttpError.coded(each)))
+                            .toList());
+        });
     }
 
     @Override

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.diagnosis;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.ExplainResponse.Fact;
 import io.roster.proto.v1.InstanceCheck;
+import io.roster.server.admin.clients.ClientRejections;
 import io.roster.server.admin.diagnosis.Explainer.Topic;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListConsumer;
@@ -39,6 +41,7 @@ public final class Explanations {
     private final CheckResults results;
     private final InstanceStates states;
     private final AddressProblems addresses;
+    private final ClientRejections rejections;
     private final Function<ServiceName, Sentence> dns;
     private final Function<ServiceName, CompletableFuture<Sentence>> eureka;
     private final Lane lane;
@@ -54,6 +57,7 @@ public final class Explanations {
             CheckResults results,
             InstanceStates states,
             AddressProblems addresses,
+            ClientRejections rejections,
             Function<ServiceName, Sentence> dns,
             Function<ServiceName, CompletableFuture<Sentence>> eureka,
             Workers workers) {
@@ -63,6 +67,7 @@ public final class Explanations {
         this.results = results;
         this.states = states;
         this.addresses = addresses;
+        this.rejections = rejections;
         this.dns = dns;
         this.eureka = eureka;
         this.lane = workers.open(EXPLANATIONS);
@@ -82,6 +87,7 @@ public final class Explanations {
         if (!dnsName.isEmpty()) {
             facts.add(Explainer.fact(Topic.DNS, dnsName, false));
         }
+        var rejected = rejections.about(caller, service, instance.ip());
         return eureka.apply(service)
                 .thenCompose(leftOut -> {
                     if (!leftOut.isEmpty()) {
@@ -103,7 +109,12 @@ public final class Explanations {
                         }
                         return checked.thenCompose(checks -> explain(explainer, checks, facts));
                     });
-                });
+                })
+                .thenCombine(
+                        rejected,
+                        (explanation, texts) -> explanation.toBuilder()
+                                .addAllFacts(Lists.transform(texts, text -> Explainer.fact(Topic.CLIENT, text, false)))
+                                .build());
     }
 
     private CompletableFuture<ExplainResponse> explain(

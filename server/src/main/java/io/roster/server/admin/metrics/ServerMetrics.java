@@ -10,10 +10,12 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.RejectedClients;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.worker.Workers;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 
 /** The metrics of the members, the Raft log, problems and lanes. Thread: any. */
@@ -29,6 +31,7 @@ public record ServerMetrics(
     void addTo(Series all) {
         server(all);
         problems(all);
+        rejections(all);
         lanes(all);
     }
 
@@ -102,6 +105,22 @@ public record ServerMetrics(
                         each.group(),
                         "service_name",
                         each.name()));
+    }
+
+    private void rejections(Series all) {
+        var total = all.counter(
+                "roster_rejected_registrations",
+                "Registrations and heartbeats that were rejected for credentials, a permission or a limit");
+        for (RejectedClients.Cause cause : RejectedClients.Cause.values()) {
+            total.add(access.rejected().total(cause), "cause", cause.name().toLowerCase(Locale.ROOT));
+        }
+        all.gauge(
+                        "roster_rejected_clients",
+                        "Clients whose registrations are rejected repeatedly; roster status names them")
+                .add(access.rejected()
+                        .current()
+                        .filter(each -> each.count() >= RejectedClients.REPEATED)
+                        .count());
     }
 
     private void lanes(Series all) {

@@ -13,6 +13,7 @@ import io.roster.proto.v1.OverviewGrpc;
 import io.roster.proto.v1.ProblemGroup;
 import io.roster.proto.v1.ProblemGroup.Kind;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.clients.ClientRejections;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
@@ -50,6 +51,7 @@ public final class Problems {
     private final Registry registry;
     private final ConfigStore store;
     private final ListeningClients listeningClients;
+    private final ClientRejections rejectedClients;
     private final Lane lane;
     private final Question<ListProblemsRequest, ListProblemsResponse> question;
 
@@ -59,6 +61,7 @@ public final class Problems {
             Fanouts fanouts,
             ConfigStore store,
             ListeningClients listeningClients,
+            ClientRejections rejectedClients,
             OtherServers others,
             Lane lane) {
         this.access = access;
@@ -66,6 +69,7 @@ public final class Problems {
         this.registry = registry;
         this.store = store;
         this.listeningClients = listeningClients;
+        this.rejectedClients = rejectedClients;
         this.lane = lane;
         this.question = Question.of(
                 others,
@@ -79,7 +83,14 @@ public final class Problems {
         var asked = ListProblemsRequest.newBuilder()
                 .setNamespace(visible.namespace())
                 .build();
-        return own(visible).thenCombineAsync(question.askOthers(asked), Problems::merge, lane);
+        return own(visible)
+                .thenCombineAsync(question.askOthers(asked), Problems::merge, lane)
+                .thenCombine(
+                        rejectedClients.repeated(caller, visible.namespace(), true),
+                        (found, clients) -> clients.map(list -> found.toBuilder()
+                                        .setRejectedClients(list)
+                                        .build())
+                                .orElse(found));
     }
 
     /** What the other members have found, in all namespaces. The caller must be authorized already. */

@@ -7,12 +7,14 @@ import io.roster.proto.v1.ProblemReport;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.admin.clients.ClientRejections;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -35,6 +37,7 @@ public final class ProblemReports {
     private final Members members;
     private final Fanouts fanouts;
     private final RejectedConfigs rejected;
+    private final ClientRejections rejectedClients;
     private final Lane lane;
 
     /** @param problems what fails in the background on this server */
@@ -43,11 +46,13 @@ public final class ProblemReports {
             Members members,
             Fanouts fanouts,
             RejectedConfigs rejected,
+            ClientRejections rejectedClients,
             Workers workers) {
         this.problems = problems;
         this.members = members;
         this.fanouts = fanouts;
         this.rejected = rejected;
+        this.rejectedClients = rejectedClients;
         this.lane = workers.open(REPORTS);
     }
 
@@ -57,8 +62,15 @@ public final class ProblemReports {
                 () -> summary.toBuilder().setProblemReport(report(others)).build());
     }
 
-    CompletableFuture<ProblemReport> rejectedConfigs(boolean isWholeCluster) {
-        return rejected.report(isWholeCluster, lane);
+    /** The rejected configurations and clients. */
+    CompletableFuture<ProblemReport> rejections(Caller caller, boolean isWholeCluster) {
+        return rejected.report(isWholeCluster, lane)
+                .thenCombine(
+                        rejectedClients.repeated(caller, "", isWholeCluster),
+                        (report, clients) -> clients.map(list -> report.toBuilder()
+                                        .setRejectedClients(list)
+                                        .build())
+                                .orElse(report));
     }
 
     private ProblemReport report(Answers<ServerSummary> others) {

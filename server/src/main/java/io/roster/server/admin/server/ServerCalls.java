@@ -59,7 +59,7 @@ public final class ServerCalls {
                     : withProblems(request, control.summary(List.of()).build(), Answers.none());
             return request.getProblemReport()
                     ? summary.thenCombine(
-                            reports.rejectedConfigs(request.getAllServers()),
+                            reports.rejections(caller, request.getAllServers()),
                             (all, more) ->
                                     all.toBuilder().mergeProblemReport(more).build())
                     : summary;

@@ -122,6 +122,7 @@ final class AccessCommands {
             if (!saved.getNotice().isEmpty()) {
                 invocation.warn(saved.getNotice());
             }
+            saved.getWarningsList().forEach(each -> invocation.warn(each.getText()));
         }
     }
 
@@ -132,12 +133,10 @@ final class AccessCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
-            print(
-                    server.operator()
-                            .deleteUser(
-                                    DeleteUserRequest.newBuilder().setName(name).build()),
-                    "Deleted user " + name + '.',
-                    out);
+            var deleted = server.operator()
+                    .deleteUser(DeleteUserRequest.newBuilder().setName(name).build());
+            print(deleted, "Deleted user " + name + '.', out);
+            deleted.getWarningsList().forEach(each -> invocation.warn(each.getText()));
         }
     }
 
@@ -167,13 +166,10 @@ final class AccessCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
-            print(
-                    server.operator()
-                            .deleteToken(DeleteTokenRequest.newBuilder()
-                                    .setName(name)
-                                    .build()),
-                    "Revoked token " + name + '.',
-                    out);
+            var deleted = server.operator()
+                    .deleteToken(DeleteTokenRequest.newBuilder().setName(name).build());
+            print(deleted, "Revoked token " + name + '.', out);
+            deleted.getWarningsList().forEach(each -> invocation.warn(each.getText()));
         }
     }
 

@@ -47,5 +47,6 @@ final class RevokeCommand extends ServerCommand {
                         : "Revoked the existing logins. New logins still work: if a password has leaked and"
                                 + " you have not changed it yet, change it and run this command again.",
                 out);
+        response.getWarningsList().forEach(each -> invocation.warn(each.getText()));
     }
 }

@@ -5,6 +5,8 @@ package io.roster.server.cli.command;
 import com.google.common.collect.Multimaps;
 import io.roster.proto.v1.MemberProblem;
 import io.roster.proto.v1.ProblemReport;
+import io.roster.proto.v1.RejectedClient;
+import io.roster.proto.v1.RejectedClientList;
 import io.roster.proto.v1.RejectedConfig;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.ServiceRef;
@@ -47,6 +49,26 @@ final class StatusProblems {
                     "start an instance, or find the cause with roster instances SERVICE and roster explain SERVICE IP:PORT");
         }
         addRejections(table, report);
+        addClients(table, report.getRejectedClients());
+    }
+
+    private static void addClients(Table table, RejectedClientList rejected) {
+        for (RejectedClient each : rejected.getClientsList()) {
+            String user = each.getUser().isEmpty() ? "a client" : each.getUser();
+            String service = each.hasService() ? " in " + ServiceArgument.label(each.getService()) : "";
+            table.row(
+                    "Problem",
+                    user + " at " + each.getHost() + " cannot register" + service + " (rejected " + each.getCount()
+                            + " times): " + each.getReason());
+        }
+        if (rejected.getTotal() > rejected.getClientsCount()) {
+            table.row("Problem", "more clients cannot register");
+        }
+        if (rejected.getTotal() > 0) {
+            table.row(
+                    "Remedy",
+                    "fix the client's credentials, grants or values, or raise the limit; restart a client that has an old token");
+        }
     }
 
     private static void addRejections(Table table, ProblemReport report) {

@@ -53,6 +53,11 @@ record EurekaApi(Authenticator authenticator) implements HttpApi {
     }
 
     @Override
+    public boolean isRegistration(Exchange exchange) {
+        return exchange.path().contains("/apps/") && (exchange.method().equals("POST") || isHeartbeat(exchange));
+    }
+
+    @Override
     public boolean hasCharsetParameter() {
         return false;
     }
@@ -74,9 +79,14 @@ record EurekaApi(Authenticator authenticator) implements HttpApi {
      * status, and do not register again.
      */
     private static boolean mayHaveBody(Exchange exchange, HttpError error) {
-        boolean isEdit = EDIT.matcher(exchange.path()).find();
-        boolean isHeartbeat = exchange.method().equals("PUT") && !isEdit;
+
         return exchange.method().equals("POST")
-                || (!isHeartbeat && error.status() != 404 && EurekaFormat.acceptedBy(exchange) != EurekaFormat.JSON);
+                || (!isHeartbeat(exchange)
+                        && error.status() != 404
+                        && EurekaFormat.acceptedBy(exchange) != EurekaFormat.JSON);
+    }
+
+    private static boolean isHeartbeat(Exchange exchange) {
+        return exchange.method().equals("PUT") && !EDIT.matcher(exchange.path()).find();
     }
 }

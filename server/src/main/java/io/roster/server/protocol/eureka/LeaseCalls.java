@@ -40,6 +40,7 @@ record LeaseCalls(
     void register(Exchange exchange, String app) {
         JsonNode body = RegistrationParser.parse(exchange);
         EurekaFields.Services services = decoder.services(app, body);
+        exchange.about(decoder.service(services.names().get(0)));
         services.names()
                 .forEach(name ->
                         access.authorize(exchange.caller(), Role.WRITE, decoder.service(name), exchange.action()));

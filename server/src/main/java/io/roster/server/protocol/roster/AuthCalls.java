@@ -7,6 +7,7 @@ import io.roster.proto.v1.ChangePasswordResponse;
 import io.roster.proto.v1.LoginResponse;
 import io.roster.proto.v1.PollDeviceLoginResponse;
 import io.roster.proto.v1.StartDeviceLoginResponse;
+import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginRevoker;
@@ -24,13 +25,15 @@ final class AuthCalls {
 
     private AuthCalls() {}
 
-    static void addTo(UnaryMethods methods, AccessControl access) {
+    static void addTo(UnaryMethods methods, AccessControl access, CredentialWarnings warnings) {
         methods.later(AuthGrpc.getLoginMethod(), (request, caller) -> {
             LoginService logins = access.logins();
             if (logins == null) {
                 return CompletableFuture.completedFuture(LoginResponse.getDefaultInstance());
             }
+            // An SDK whose login fails never gets as far as a registration.
             return logins.login(request.getUser(), request.getPassword(), Text.host(caller.from()))
+                    .whenComplete((login, failure) -> access.rejected().onResult(caller, null, failure))
                     .thenApply(AuthCalls::loggedIn);
         });
         methods.later(
@@ -43,6 +46,7 @@ final class AuthCalls {
                                 Text.host(caller.from()))
                         .thenApply(done -> ChangePasswordResponse.newBuilder()
                                 .setNotice(LoginRevoker.afterPasswordChange(request.getUser()))
+                                .addAllWarnings(CredentialWarnings.encode(warnings.ofOwnPassword(request.getUser())))
                                 .build()));
         methods.later(
                 AuthGrpc.getStartDeviceLoginMethod(),

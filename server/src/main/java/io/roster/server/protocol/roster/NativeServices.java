@@ -7,6 +7,7 @@ import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
@@ -96,7 +97,7 @@ public final class NativeServices implements Protocol {
         configWatches.addTo(config.service());
 
         UnaryMethods auth = methodsOf(AuthGrpc.getServiceDescriptor());
-        AuthCalls.addTo(auth, access);
+        AuthCalls.addTo(auth, access, new CredentialWarnings(access, members));
 
         return List.of(
                 new ProtectedService(registry.service().build(), Permission.READ_ANY)

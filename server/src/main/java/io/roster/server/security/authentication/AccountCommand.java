@@ -27,4 +27,7 @@ public sealed interface AccountCommand {
 
     /** Makes all logins until now invalid. The user or provider may be in the users file, so it is not looked up. */
     record RevokeLogins(Revocation revocation) implements AccountCommand {}
+
+    /** Makes the tokens of one login invalid. */
+    record LogOut(Logout logout) implements AccountCommand {}
 }

@@ -227,6 +227,11 @@ public final class AccountEditor {
                 : execute(new AccountCommand.RemoveRole(name));
     }
 
+    /** Whether the users file has an entry with this name. It hides a durable account of the same name. */
+    public boolean isInFile(String name) {
+        return users.directory().isInFile(name);
+    }
+
     /** Throws FAILED_PRECONDITION for a user of an issuer or of the LDAP directory. */
     public void checkLocal(String name) {
         int end = name.indexOf('#');

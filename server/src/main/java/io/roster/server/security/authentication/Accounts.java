@@ -15,10 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The users, tokens, roles and revocations in the durable data. Immutable: each change creates another object. */
+/** The users, tokens, roles, revocations and logouts in the durable data. Immutable: each change creates another object. */
 public final class Accounts {
 
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), Revocations.NONE);
+    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), Revocations.NONE, Logouts.NONE);
 
     /** Each change copies the map, and each takes memory on every server. */
     private static final int MAX_ACCOUNTS = 10_000;
@@ -28,8 +28,14 @@ public final class Accounts {
     private final SortedMap<String, Account> accounts;
     private final SortedMap<String, UserRole> roles;
     private final Revocations revocations;
+    private final Logouts logouts;
 
-    private Accounts(SortedMap<String, Account> accounts, SortedMap<String, UserRole> roles, Revocations revocations) {
+    private Accounts(
+            SortedMap<String, Account> accounts,
+            SortedMap<String, UserRole> roles,
+            Revocations revocations,
+            Logouts logouts) {
+        this.logouts = logouts;
         this.revocations = revocations;
         this.accounts = accounts;
         this.roles = roles;
@@ -43,6 +49,10 @@ public final class Accounts {
     /** All roles but {@link UserRole#ADMIN}, sorted by name. */
     public Collection<UserRole> roles() {
         return List.copyOf(roles.values());
+    }
+
+    public Logouts logouts() {
+        return logouts;
     }
 
     public Revocations revocations() {
@@ -96,13 +106,15 @@ public final class Accounts {
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
             return with(role.withRevision(revision));
         } else if (command instanceof AccountCommand.RevokeLogins revoke) {
-            return new Accounts(accounts, roles, revocations.after(revoke.revocation()));
+            return new Accounts(accounts, roles, revocations.after(revoke.revocation()), logouts);
+        } else if (command instanceof AccountCommand.LogOut end) {
+            return new Accounts(accounts, roles, revocations, logouts.after(end.logout()));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             TreeMap<String, Account> next = new TreeMap<>(accounts);
             if (next.remove(remove.name()) == null) {
                 throw notFound(ErrorText.ACCOUNT, remove.name());
             }
-            return new Accounts(next, roles, revocations);
+            return new Accounts(next, roles, revocations, logouts);
         }
         return withoutRole(((AccountCommand.RemoveRole) command).name(), revision);
     }
@@ -147,25 +159,30 @@ public final class Accounts {
             left.remove(name);
             return account.withRoles(left).withRevision(revision);
         });
-        return new Accounts(next, nextRoles, revocations);
+        return new Accounts(next, nextRoles, revocations, logouts);
     }
 
     /** The accounts with another one, without checks: it was read from a backup or snapshot. */
     public Accounts with(Account account) {
         TreeMap<String, Account> next = new TreeMap<>(accounts);
         next.put(account.name(), account);
-        return new Accounts(next, roles, revocations);
+        return new Accounts(next, roles, revocations, logouts);
     }
 
     /** The accounts with another revocation, without checks: it was read from a backup or snapshot. */
     public Accounts with(Revocation revocation) {
-        return new Accounts(accounts, roles, revocations.with(revocation));
+        return new Accounts(accounts, roles, revocations.with(revocation), logouts);
+    }
+
+    /** The accounts with another logout, without checks: it was read from a backup or snapshot. */
+    public Accounts with(Logout logout) {
+        return new Accounts(accounts, roles, revocations, logouts.with(logout));
     }
 
     /** The accounts with another role, without checks: it was read from a backup or snapshot. */
     public Accounts with(UserRole role) {
         TreeMap<String, UserRole> next = new TreeMap<>(roles);
         next.put(role.name(), role);
-        return new Accounts(accounts, next, revocations);
+        return new Accounts(accounts, next, revocations, logouts);
     }
 }

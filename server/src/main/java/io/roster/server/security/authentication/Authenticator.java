@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.authentication;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
@@ -10,6 +12,7 @@ import io.roster.server.text.ErrorText;
 import java.security.cert.X509Certificate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator {
 
+    private static final int MAX_RECENT_USERS = 10_000;
+
+    private final Cache<String, Boolean> recentUsers =
+            CacheBuilder.newBuilder().maximumSize(MAX_RECENT_USERS).build();
     private final KnownUsers users;
     private final @Nullable LoginTokens tokens;
     private final Supplier<Issuers> issuers;
@@ -85,7 +92,11 @@ public final class Authenticator {
     /** Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. */
     public Principal authenticateToken(String token, String from, String action) {
         try {
-            return authenticateToken(token);
+            Principal principal = authenticateToken(token);
+            if (principal.isForeign() && recentUsers.getIfPresent(principal.name()) == null) {
+                recentUsers.put(principal.name(), true);
+            }
+            return principal;
         } catch (RegistryException refusal) {
             audit.refused(refusal.callerOr(Principal.ANONYMOUS.name()), from, action, "the server", refusal.text());
             throw refusal;
@@ -167,6 +178,16 @@ public final class Authenticator {
     /** See {@link LoginTokens#acceptNacos}. Has no effect if authentication is off. */
     public boolean acceptTokensOfNacos() {
         return tokens == null || tokens.acceptNacos();
+    }
+
+    /** Whether Nacos's tokens for a user are accepted. They do not depend on the password, but a revocation ends them. */
+    public boolean acceptsNacosTokensFor(String user) {
+        return tokens != null && tokens.acceptsNacos() && users.directory().mark(user) == 0;
+    }
+
+    /** The users of identity providers that have sent a token lately. */
+    public Stream<String> recentUsers() {
+        return recentUsers.asMap().keySet().stream();
     }
 
     /** Whether this server accepts the signature and the form of a login token. Its user is not checked. */

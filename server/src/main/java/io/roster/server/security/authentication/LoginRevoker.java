@@ -9,6 +9,7 @@ import io.roster.server.text.Text;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Revokes logins, on all servers of a cluster. Futures fail with a {@link RegistryException}. Thread: any; does not block. */
 public final class LoginRevoker {
@@ -54,6 +55,24 @@ public final class LoginRevoker {
     /** Whether a name is local, and no user has it now. */
     public boolean isAbsent(String name) {
         return Principal.providerOf(name).isEmpty() && directory.get().user(name) == null;
+    }
+
+    /** Whether the revocation of a name applies to one of these users. */
+    public boolean appliesToAny(String name, Stream<String> users) {
+        UserDirectory known = directory.get();
+        return users.map(known::revokedAs).anyMatch(known.revokedAs(name)::equals);
+    }
+
+    /** Stores a logout. One that is stored already or has no room is not written, because any user can repeat it. */
+    public CompletableFuture<Void> logOut(Logout logout) {
+        Logouts stored = directory.get().durable().logouts();
+        try {
+            return stored.after(logout).equals(stored)
+                    ? CompletableFuture.completedFuture(null)
+                    : store.get().execute(new AccountCommand.LogOut(logout));
+        } catch (RegistryException full) {
+            return CompletableFuture.failedFuture(full);
+        }
     }
 
     /** Revokes the logins of all users of an issuer or of the LDAP directory. */

@@ -122,9 +122,14 @@ public final class LoginService implements AutoCloseable {
         return tokens.renew(token, directory.get());
     }
 
-    /** Ends the login of a token: neither it nor those that have replaced it are valid any more. An invalid one is ignored. */
-    public void end(String token) {
-        tokens.end(token);
+    /** Ends the login of a token on this server, and returns what the others must learn; null for an invalid token. */
+    public @Nullable Logout end(String token) {
+        return tokens.end(token);
+    }
+
+    /** The names under which users have logged in lately. */
+    public Stream<String> recentUsers() {
+        return acceptedNames.asMap().keySet().stream();
     }
 
     /** How long a token is valid. */
@@ -166,6 +171,7 @@ public final class LoginService implements AutoCloseable {
             (failure == null ? accepted : refused).increment();
             if (failure == null) {
                 acceptedNames.put(name, true);
+                acceptedNames.put(user.name(), true);
                 return;
             }
             // An unknown name may be a password that was typed into the wrong field.

@@ -78,7 +78,7 @@ public final class LoginTokens {
      */
     private volatile Map<String, Claims> verified = newCache();
 
-    /** The logins that people have ended before their tokens expired. */
+    /** The logouts at this server. They apply here even if they cannot be stored in the {@link Logouts}. */
     private final Set<String> ended = Collections.newSetFromMap(newCache());
 
     /**
@@ -135,6 +135,10 @@ public final class LoginTokens {
         acceptsNacos = !Base64.getEncoder()
                 .encodeToString(key)
                 .matches("(SecretKey0123456789|U2VjcmV0S2V5MDEyMzQ1Njc4|VGhpc0lzTXlDdXN0b21TZWNyZXRLZXk).*");
+        return acceptsNacos;
+    }
+
+    boolean acceptsNacos() {
         return acceptsNacos;
     }
 
@@ -279,12 +283,18 @@ public final class LoginTokens {
         }
     }
 
-    /** Ends the login of a token, if the token was valid at any time. */
-    void end(String token) {
+    /** Ends the login of a token on this server. Returns null if the token was never valid. */
+    @Nullable
+    Logout end(String token) {
         try {
-            ended.add(check(token).login());
+            Claims claims = check(token);
+            ended.add(claims.login());
+            long now = wallMs.getAsLong();
+            // A copy of the token may have been renewed.
+            long untilMs = Math.max(claims.credential().expiresMs(), now + LONGEST_SESSION_MS + lifetimeMs);
+            return new Logout(claims.login(), claims.subject(), now, untilMs);
         } catch (RegistryException invalid) {
-            // There is nothing to end.
+            return null;
         }
     }
 
@@ -362,13 +372,10 @@ public final class LoginTokens {
                 || (!isOfNacos && (!ISSUER.equals(signed.getIssuer()) || (fingerprint == null && rules.isEmpty())))) {
             throw invalid();
         }
-        String login = signed.getJWTID();
+        String login = Objects.requireNonNullElse(signed.getJWTID(), digest);
         long mark = Objects.requireNonNullElse(signed.getLongClaim(MARK), 0L);
         return new Claims(
-                subject,
-                login == null ? digest : login,
-                rules,
-                new VerifiedCredential.Login(fingerprint, mark, expiry.getTime()));
+                subject, login, rules, new VerifiedCredential.Login(fingerprint, mark, expiry.getTime(), login));
     }
 
     static RegistryException invalid() {

@@ -153,6 +153,10 @@ public final class UserDirectory {
         return ldap;
     }
 
+    boolean isInFile(String name) {
+        return principals.containsKey(name) && !accounts.containsKey(name);
+    }
+
     boolean hasProvider(String name) {
         return providers.containsKey(name);
     }

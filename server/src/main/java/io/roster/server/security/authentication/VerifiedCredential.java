@@ -52,18 +52,20 @@ public sealed interface VerifiedCredential extends Credential {
      * @param fingerprint see {@link User}; null for the user of an identity provider, and in a token of Nacos
      * @param mark see {@link Revocations#mark}
      * @param expiresMs milliseconds since 1970
+     * @param id see {@link Logout#login}; empty without a token
      */
-    record Login(@Nullable String fingerprint, long mark, long expiresMs) implements VerifiedCredential {
+    record Login(@Nullable String fingerprint, long mark, long expiresMs, String id) implements VerifiedCredential {
 
         /** A login that was checked just now, and has no token yet. */
         public Login(@Nullable String fingerprint, long mark) {
-            this(fingerprint, mark, Long.MAX_VALUE);
+            this(fingerprint, mark, Long.MAX_VALUE, "");
         }
 
         @Override
         public Standing standing(String name, UserDirectory directory, Issuers issuers, long wallMs) {
             User user = directory.user(name);
             if (mark != directory.mark(name)
+                    || directory.durable().logouts().has(id)
                     || (user == null && Principal.providerOf(name).isEmpty())) {
                 return Standing.REVOKED;
             }

@@ -4,9 +4,11 @@ package io.roster.server.storage.format;
 
 import io.roster.proto.storage.v1.StoredAccount;
 import io.roster.proto.storage.v1.StoredGrant;
+import io.roster.proto.storage.v1.StoredLogout;
 import io.roster.proto.storage.v1.StoredRevocation;
 import io.roster.proto.storage.v1.StoredRole;
 import io.roster.server.security.authentication.Account;
+import io.roster.server.security.authentication.Logout;
 import io.roster.server.security.authentication.Revocation;
 import io.roster.server.security.authentication.UserRole;
 import io.roster.server.security.principal.Grant;
@@ -62,6 +64,19 @@ public final class AccountMapper {
 
     public static Revocation revocation(StoredRevocation stored) {
         return new Revocation(stored.getName(), stored.getMark(), stored.getAtMs());
+    }
+
+    public static StoredLogout stored(Logout logout) {
+        return StoredLogout.newBuilder()
+                .setLogin(logout.login())
+                .setUser(logout.user())
+                .setAtMs(logout.atMs())
+                .setUntilMs(logout.untilMs())
+                .build();
+    }
+
+    public static Logout logout(StoredLogout stored) {
+        return new Logout(stored.getLogin(), stored.getUser(), stored.getAtMs(), stored.getUntilMs());
     }
 
     private static List<StoredGrant> stored(List<Grant> grants) {

@@ -181,6 +181,8 @@ final class CommandMapper {
             return stored.setRemoveAccount(remove.name());
         } else if (command instanceof AccountCommand.RevokeLogins revoke) {
             return stored.setRevokeLogins(AccountMapper.stored(revoke.revocation()));
+        } else if (command instanceof AccountCommand.LogOut end) {
+            return stored.setLogOut(AccountMapper.stored(end.logout()));
         } else if (command instanceof AccountCommand.PutRole put) {
             return stored.setPutRole(AccountMapper.stored(put.role()));
         }
@@ -201,7 +203,7 @@ final class CommandMapper {
                     return Effect.at(index);
                 };
             }
-            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS -> {
+            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS, LOG_OUT -> {
                 AccountCommand command = accountCommand(stored);
                 yield (state, index) -> {
                     state.apply(command, index);
@@ -242,6 +244,7 @@ final class CommandMapper {
             case REMOVE_ACCOUNT -> new AccountCommand.RemoveAccount(stored.getRemoveAccount());
             case PUT_ROLE -> new AccountCommand.PutRole(AccountMapper.role(stored.getPutRole()));
             case REMOVE_ROLE -> new AccountCommand.RemoveRole(stored.getRemoveRole());
+            case LOG_OUT -> new AccountCommand.LogOut(AccountMapper.logout(stored.getLogOut()));
             case REVOKE_LOGINS -> new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins()));
             default -> throw new IllegalArgumentException("no command about accounts: " + stored.getBodyCase());
         };

@@ -299,6 +299,7 @@ final class DurableState implements DurableData {
             case ACCOUNT -> accounts = accounts.with(AccountMapper.account(record.getAccount()));
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
             case REVOCATION -> accounts = accounts.with(AccountMapper.revocation(record.getRevocation()));
+            case LOGOUT -> accounts = accounts.with(AccountMapper.logout(record.getLogout()));
             case REQUESTS -> requests.restore(record.getRequests());
             case MEMBERS -> members = record.getMembers();
             case CONTENT ->
@@ -394,6 +395,10 @@ final class DurableState implements DurableData {
         all.add(accounts.revocations().all().stream()
                 .map(revocation -> Record.newBuilder()
                         .setRevocation(AccountMapper.stored(revocation))
+                        .build()));
+        all.add(accounts.logouts().all().stream()
+                .map(logout -> Record.newBuilder()
+                        .setLogout(AccountMapper.stored(logout))
                         .build()));
         all.addAll(services.records());
         return Iterators.concat(

@@ -48,6 +48,9 @@ final class StateDigest {
         for (var revocation : accounts.revocations().all()) {
             digest += of("revocation", revocation.name(), revocation.mark(), revocation.atMs());
         }
+        for (var logout : accounts.logouts().all()) {
+            digest += of("logout", logout.login(), logout.untilMs());
+        }
         for (var quota : configs.quotas()) {
             digest += of("quota", quota.namespace(), quota.group(), quota.configs(), quota.contentBytes());
         }

@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.RejectedClients;
 import io.roster.server.security.authentication.Credentials;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Permission;
@@ -42,6 +43,15 @@ record AuthInterceptor(AccessControl access, ProtectedService service) implement
                     principal, PeerAddress.of(call.getAttributes()).address());
             access.authorizeCall(caller, service.permission(), method);
         } catch (RegistryException refusal) {
+            if (RejectedClients.NATIVE_CALLS.contains(method)) {
+                access.rejected()
+                        .onResult(
+                                access.caller(
+                                        null,
+                                        PeerAddress.of(call.getAttributes()).address()),
+                                null,
+                                refusal);
+            }
             GrpcErrors.close(call, refusal);
             return new ServerCall.Listener<>() {};
         }

@@ -6,10 +6,12 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.RejectedClients;
 import io.roster.server.security.authentication.OpenCalls;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Principal;
@@ -66,6 +68,9 @@ public final class Exchange {
     private volatile Executor executor;
     private volatile @Nullable Caller caller;
     private volatile @Nullable OpenCalls openCalls;
+
+    /** See {@link #about}. */
+    private volatile @Nullable ServiceName service;
 
     Exchange(HttpConnection connection, RequestHandler handler, HttpRequest head) {
         this.connection = connection;
@@ -235,6 +240,11 @@ public final class Exchange {
     public OpenCalls.Entry endWhenRevoked(Consumer<RegistryException> end) {
         OpenCalls calls = openCalls;
         return calls == null ? OpenCalls.Entry.NONE : calls.add(caller(), end);
+    }
+
+    /** Names the service to which the result of a registration applies, for {@link RejectedClients}; null for none. */
+    public void about(@Nullable ServiceName named) {
+        service = named;
     }
 
     /** The caller of the request. */
@@ -431,9 +441,30 @@ public final class Exchange {
         try {
             part.run();
         } catch (HttpError error) {
+            noteRejection(error);
             fail(error);
         } catch (RegistryException refusal) {
+            if (api.isRegistration(this)) {
+                handler.rejected().onResult(caller(), service, refusal);
+            }
             fail(api.error(refusal));
+        }
+    }
+
+    private void noteRejection(HttpError error) {
+        RejectedClients.Cause cause = switch (error.status()) {
+            case 401, 403 -> RejectedClients.Cause.CREDENTIALS;
+            case 400, 413, 429 -> RejectedClients.Cause.LIMIT;
+            default -> null;
+        };
+        if (cause != null && api.isRegistration(this)) {
+            handler.rejected().onRejected(caller(), service, cause, error.text());
+        }
+    }
+
+    private void noteSuccess(int status) {
+        if (status < 300 && !handler.rejected().isEmpty() && api.isRegistration(this)) {
+            handler.rejected().onAccepted(caller(), service);
         }
     }
 
@@ -473,6 +504,7 @@ public final class Exchange {
 
     /** Answers without a body. */
     public void empty(int status) {
+        noteSuccess(status);
         forget();
         response.sendEmpty(status);
     }
@@ -488,6 +520,7 @@ public final class Exchange {
     }
 
     private void respond(int status, String type, ResponseWriter.Body content) {
+        noteSuccess(status);
         release();
         HttpError refusal = response.send(status, type, content, handler.unreadResponses(), this::from);
         if (refusal == null) {

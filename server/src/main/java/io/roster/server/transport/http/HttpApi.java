@@ -21,6 +21,11 @@ public interface HttpApi {
     /** Translates a refusal of the registry. */
     HttpError error(RegistryException refusal);
 
+    /** Whether a request is a registration or a heartbeat, by its method and path alone. */
+    default boolean isRegistration(Exchange exchange) {
+        return false;
+    }
+
     /** Whether the parameter {@code encoding} of a request names the charset of the others. */
     default boolean hasCharsetParameter() {
         return true;

@@ -222,8 +222,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (exchange == null) {
             channel.close();
         } else {
-            Exchange refused = exchange;
-            refused.guard(() -> refused.fail(refusal));
+            exchange.guard(() -> {
+                throw refusal;
+            });
         }
     }
 

@@ -65,7 +65,8 @@ public class HttpError extends RuntimeException {
         return exchange.header("Roster-Coded-Errors") == null ? null : coded(sentence);
     }
 
-    private static Map<String, Object> coded(Sentence part) {
+    /** A sentence as a {@code CodedText} in JSON. */
+    public static Map<String, Object> coded(Sentence part) {
         return part.code().isEmpty()
                 ? Map.of("text", part.text())
                 : Map.of(

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.roster.server.security.RejectedClients;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.PortLimits;
@@ -58,6 +59,10 @@ final class RequestHandler {
         this.workers = workers;
     }
 
+    RejectedClients rejected() {
+        return filter.access().rejected();
+    }
+
     Executor workers() {
         return workers;
     }
@@ -105,7 +110,7 @@ final class RequestHandler {
     HttpError unreadable(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             return HttpError.of(
-                    414, "the request line is too long (expected: at most " + limits.headerBytes() + " bytes)");
+                    414, "the request line is too long (expected: at most " + limits.lineBytes() + " bytes)");
         } else if (cause instanceof TooLongHttpHeaderException) {
             return HttpError.of(
                     431, "the headers are too large (expected: at most " + limits.headerBytes() + " bytes)");

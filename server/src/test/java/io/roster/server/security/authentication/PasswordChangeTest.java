@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.server.admin.access.AccessOperations;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditEvent;
@@ -132,7 +133,7 @@ class PasswordChangeTest {
     }
 
     private CompletableFuture<Void> setOwn(Caller caller, String password) {
-        return new AccessOperations(access).setOwnPassword(caller, "PUT /nacos/v1/auth/users", password);
+        return new AccessOperations(access, Members.NONE).setOwnPassword(caller, "PUT /nacos/v1/auth/users", password);
     }
 
     private Caller caller(String user) {

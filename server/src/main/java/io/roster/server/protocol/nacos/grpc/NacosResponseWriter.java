@@ -4,9 +4,12 @@ package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.stub.StreamObserver;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
+import io.roster.server.security.RejectedClients;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,12 @@ final class NacosResponseWriter {
     private final StreamObserver<Object> call;
     private final String type;
 
+    /** Null unless the request is a registration. These are set before its command is executed. */
+    private @Nullable RejectedClients rejected;
+
+    private @Nullable Caller caller;
+    private @Nullable ServiceName service;
+
     /**
      * @param type the type of the response
      */
@@ -38,6 +47,32 @@ final class NacosResponseWriter {
 
     String type() {
         return type;
+    }
+
+    /** The request is a registration, so its result is reported. */
+    void reportTo(RejectedClients clients, Caller unverified) {
+        rejected = clients;
+        caller = unverified;
+    }
+
+    void onAuthenticated(Caller known) {
+        caller = known;
+    }
+
+    void about(ServiceName named) {
+        service = named;
+    }
+
+    private void report(@Nullable RegistryException refusal) {
+        if (rejected != null && caller != null) {
+            rejected.onResult(caller, service, refusal);
+        }
+    }
+
+    /** Refuses a request because of its size. */
+    void refuseTooLong(String message) {
+        report(RegistryException.exhausted(message));
+        refuse(GrpcErrorCode.OVER_THRESHOLD, message);
     }
 
     void send(EncodedMessage message) {
@@ -74,6 +109,7 @@ final class NacosResponseWriter {
     <T extends @Nullable Object> Ack<T> answering(EncodedMessage success) {
         return outcome -> {
             RegistryException refusal = outcome.refusal();
+            report(refusal);
             if (refusal == null) {
                 send(success);
             } else if (refusal.retryAfterMs() > 0) {
@@ -92,6 +128,7 @@ final class NacosResponseWriter {
     <T extends @Nullable Object> Ack<T> answeringDurable(EncodedMessage success) {
         return outcome -> {
             RegistryException refusal = outcome.refusal();
+            report(refusal);
             if (refusal == null) {
                 send(success);
             } else if (refusal.code() == RegistryException.Code.UNAVAILABLE) {
@@ -107,6 +144,7 @@ final class NacosResponseWriter {
         try {
             step.run();
         } catch (RegistryException refusal) {
+            report(refusal);
             refuse(refusal);
         } catch (RuntimeException | Error failure) {
             // A future would keep an error to itself, and the caller would get no answer.

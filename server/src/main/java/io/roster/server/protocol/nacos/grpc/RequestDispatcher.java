@@ -40,6 +40,9 @@ final class RequestDispatcher {
     private static final Set<String> REPEATED =
             Set.of("InstanceRequest", "BatchInstanceRequest", "SubscribeServiceRequest");
 
+    private static final Set<String> REGISTRATIONS =
+            Set.of("InstanceRequest", "BatchInstanceRequest", "PersistentInstanceRequest");
+
     /** Requests with which a listener gets a change. They may have the outdated token of their connection. */
     private static final Set<String> OF_LISTENERS = Set.of("ConfigBatchListenRequest", "ConfigQueryRequest");
 
@@ -115,6 +118,9 @@ final class RequestDispatcher {
             refuse(response, GrpcErrorCode.UNREGISTERED, "Connection is unregistered.");
         } else {
             NacosResponseWriter writer = new NacosResponseWriter(response, handler.responseType());
+            if (REGISTRATIONS.contains(type)) {
+                writer.reportTo(access.rejected(), connection.anonymous());
+            }
             session.onLoop(() -> writer.guard(() -> handle(session, handler, payload, writer, call)));
         }
     }
@@ -138,6 +144,7 @@ final class RequestDispatcher {
             Attributes call) {
         Caller caller = caller(session, call, payload);
         session.touch();
+        response.onAuthenticated(caller);
         usages.identify(session.client(), caller.authenticatedName());
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
         if (!handler.isPublic()) {
@@ -146,9 +153,7 @@ final class RequestDispatcher {
             usages.countRequest(caller.authenticatedName());
         }
         if (payload.isTooLong() || payload.body().length > maxBytes) {
-            response.refuse(
-                    GrpcErrorCode.OVER_THRESHOLD,
-                    "max-message-bytes: limit of " + maxBytes + " reached (send smaller batches)");
+            response.refuseTooLong("max-message-bytes: limit of " + maxBytes + " reached (send smaller batches)");
             return;
         }
         NacosRequestBody body;

@@ -161,6 +161,7 @@ public final class RequestHandlers {
         return request -> {
             NacosRequestBody body = request.body();
             ServiceName service = decoder.service(body.namespace, body.group, body.service);
+            request.response().about(service);
             access.authorize(request.caller(), role, service, request.type());
             if (role == Role.READ) {
                 request.session().onRead();

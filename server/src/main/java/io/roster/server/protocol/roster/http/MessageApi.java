@@ -5,6 +5,7 @@ package io.roster.server.protocol.roster.http;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.RejectedClients;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.HttpError;
@@ -62,5 +63,10 @@ final class MessageApi implements HttpApi {
     @Override
     public @Nullable String token(Exchange exchange) {
         return PlainApi.INSTANCE.token(exchange);
+    }
+
+    @Override
+    public boolean isRegistration(Exchange exchange) {
+        return RejectedClients.NATIVE_CALLS.stream().anyMatch(exchange.path()::endsWith);
     }
 }

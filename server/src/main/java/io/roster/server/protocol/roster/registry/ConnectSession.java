@@ -114,10 +114,20 @@ final class ConnectSession {
     }
 
     private void register(InboundMessage.RegisterFields register) {
+        ServiceName service = null;
+        try {
+            Ack.Level level = NativeDecoder.level(register.ackLevel());
+            service =
+                    parts.decoder().service(register.namespace(), register.group(), register.name(), defaultNamespace);
+            register(register, service, level);
+        } catch (RegistryException refusal) {
+            parts.access().rejected().onResult(caller, service, refusal);
+            throw refusal;
+        }
+    }
+
+    private void register(InboundMessage.RegisterFields register, ServiceName service, Ack.Level level) {
         long id = register.requestId();
-        Ack.Level level = NativeDecoder.level(register.ackLevel());
-        ServiceName service =
-                parts.decoder().service(register.namespace(), register.group(), register.name(), defaultNamespace);
         parts.commands().authorize(caller, RegisterInstances.class, service);
         List<Instance> instances = parts.decoder().instances(register.instances());
         if (instances.get(0).isPersistent()) {
@@ -126,7 +136,7 @@ final class ConnectSession {
                             caller,
                             new RegisterPersistentInstances(service, instances, InstanceMatch.KEY),
                             NativeDecoder.requestKey(register.requestKey(), service.toString()),
-                            replies.answering(id, () -> {}));
+                            reported(service, replies.answering(id, () -> {})));
             return;
         }
         RegisterInstances command = registrations.register(service, instances, register.isRepeated());
@@ -134,7 +144,18 @@ final class ConnectSession {
                 .executeIfAuthorized(
                         caller,
                         command,
-                        Ack.at(level, replies.answering(id, () -> registrations.onRegistered(service, instances))));
+                        Ack.at(
+                                level,
+                                reported(
+                                        service,
+                                        replies.answering(id, () -> registrations.onRegistered(service, instances)))));
+    }
+
+    private Ack<@Nullable Void> reported(ServiceName service, Ack<@Nullable Void> answer) {
+        return outcome -> {
+            parts.access().rejected().onResult(caller, service, outcome.refusal());
+            answer.done(outcome);
+        };
     }
 
     private void deregister(long id, Deregister deregister) {

@@ -184,7 +184,14 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     }
 
     private void create(Handshake handshake) {
-        Handshake.NewClient created = handshake.create(this);
+        Handshake.NewClient created;
+        try {
+            created = handshake.create(this);
+        } catch (RegistryException refusal) {
+            parts.access().rejected().onResult(caller, null, refusal);
+            throw refusal;
+        }
+        parts.access().rejected().onAccepted(caller, null);
         client = created.client();
         session = handshake.welcome(created, fanout(), out(), replies);
     }
@@ -199,6 +206,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             return;
         }
         if (client != null) {
+            parts.access().rejected().onAccepted(caller, null);
             session = handshake.welcomeBack(client, fanout(), out(), replies);
         } else {
             try {

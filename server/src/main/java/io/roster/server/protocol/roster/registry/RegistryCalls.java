@@ -14,6 +14,7 @@ import io.roster.proto.v1.ListServicesResponse;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegisterInstanceResponse;
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
@@ -56,6 +57,7 @@ import io.roster.server.transport.grpc.OutboundMarshaller;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -96,13 +98,33 @@ public final class RegistryCalls {
 
     /** Adds the calls. */
     public void addTo(UnaryMethods methods) {
-        methods.later(RegistryGrpc.getRegisterInstanceMethod(), this::registerInstance);
+        methods.later(
+                RegistryGrpc.getRegisterInstanceMethod(),
+                (request, caller) ->
+                        reported(caller, request.getService(), service -> registerInstance(request, caller, service)));
         methods.later(RegistryGrpc.getDeregisterInstanceMethod(), this::deregisterInstance);
-        methods.later(RegistryGrpc.getHeartbeatMethod(), this::heartbeat);
+        methods.later(
+                RegistryGrpc.getHeartbeatMethod(),
+                (request, caller) ->
+                        reported(caller, request.getService(), service -> heartbeat(request, caller, service)));
         methods.now(RegistryGrpc.getGetServiceMethod(), this::getService);
         methods.later(RegistryGrpc.getListServicesMethod(), this::listServices);
         methods.later(RegistryGrpc.getSearchMethod(), new SearchCall(registry, access, decoder)::search);
         methods.now(OutboundMarshaller.of(RegistryGrpc.getListInstancesMethod()), this::listInstances);
+    }
+
+    private <R> CompletableFuture<R> reported(
+            Caller caller, ServiceRef named, Function<ServiceName, CompletableFuture<R>> call) {
+        ServiceName known = null;
+        try {
+            ServiceName service = decoder.service(named);
+            known = service;
+            return call.apply(service)
+                    .whenComplete((response, failure) -> access.rejected().onResult(caller, service, failure));
+        } catch (RegistryException refusal) {
+            access.rejected().onResult(caller, known, refusal);
+            throw refusal;
+        }
     }
 
     private <T extends @Nullable Object> CompletableFuture<Outcome<T>> execute(
@@ -111,9 +133,8 @@ public final class RegistryCalls {
     }
 
     private CompletableFuture<RegisterInstanceResponse> registerInstance(
-            RegisterInstanceRequest request, Caller caller) {
+            RegisterInstanceRequest request, Caller caller, ServiceName service) {
         Ack.Level level = NativeDecoder.level(request.getAckLevel());
-        ServiceName service = decoder.service(request.getService());
         commands.authorize(caller, RegisterInstances.class, service);
         if (!request.hasInstance()) {
             throw RegistryException.invalid("instance", "none", "an instance");
@@ -183,8 +204,8 @@ public final class RegistryCalls {
                                 .build()));
     }
 
-    private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, Caller caller) {
-        ServiceName service = decoder.service(request.getService());
+    private CompletableFuture<HeartbeatResponse> heartbeat(
+            HeartbeatRequest request, Caller caller, ServiceName service) {
         commands.authorize(caller, RecordHeartbeat.class, service);
         InstanceKey sent = decoder.instanceKey(request.getInstance());
         ClaimKey claim = claims(

@@ -54,6 +54,12 @@ public enum NacosApi implements HttpApi {
         return NacosError.of(refusal);
     }
 
+    @Override
+    public boolean isRegistration(Exchange exchange) {
+        return exchange.path().endsWith("/ns/instance/beat")
+                || (exchange.method().equals("POST") && exchange.path().endsWith("/ns/instance"));
+    }
+
     /** As in Nacos: version 1 of the naming API asks the servlet for a value, all others let Spring convert the values. */
     @Override
     public FormDecoder.Repeated repeated(String path) {

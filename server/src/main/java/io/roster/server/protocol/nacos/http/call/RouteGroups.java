@@ -66,6 +66,7 @@ public final class RouteGroups {
     /** The service of a request, if the caller has the role in it. */
     ServiceName authorizedService(Exchange exchange, Role role) {
         ServiceName service = reader.service(exchange.parameters());
+        exchange.about(service);
         access.authorize(exchange.caller(), role, service, exchange.action());
         return service;
     }

@@ -97,6 +97,10 @@ final class HeartbeatCalls {
 
     private Consumer<@Nullable Long> answer(Exchange exchange) {
         return intervalMs -> {
+            if (intervalMs == null) {
+                // Despite its status, this response is no successful registration.
+                exchange.about(null);
+            }
             // Clients in other languages may pass an error on to their application.
             if (intervalMs != null && exchange.agent().startsWith("Nacos-Java-Client")) {
                 clients.reconnects().redirectHeartbeat();
@@ -128,6 +132,7 @@ final class HeartbeatCalls {
     void heartbeatOfForm(Exchange exchange, ServiceName service) {
         record(exchange, service, reader.key(exchange.parameters()), null, intervalMs -> {
             if (intervalMs == null) {
+                exchange.about(null);
                 exchange.json(200, ErrorCode.INSTANCE_NOT_FOUND.reply(null));
             } else {
                 exchange.data("ok");

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.admin.access.AccessOperations;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
@@ -20,6 +21,7 @@ import io.roster.server.security.authentication.UserRole;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
@@ -80,6 +82,13 @@ final class UserCalls {
                         }));
     }
 
+    /** Nacos's formats have no place for a warning, so it is in a header. */
+    private static void warn(Exchange exchange, List<Sentence> warnings) {
+        if (!warnings.isEmpty()) {
+            exchange.setHeader("Roster-Incomplete", String.join(" ", Sentences.texts(warnings)));
+        }
+    }
+
     private static void answer(Exchange exchange, String message, CompletableFuture<Void> change) {
         exchange.answerWhen(change, done -> {
             if (exchange.api() == NacosApi.WRAPPED) {
@@ -115,18 +124,26 @@ final class UserCalls {
         answer(
                 exchange,
                 "update user ok!",
-                isOwn
-                        ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
-                        : operations.change(
-                                exchange.caller(),
-                                exchange.action(),
-                                name,
-                                editor -> editor.setPassword(name, password)));
+                (isOwn
+                                ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
+                                : operations.change(
+                                        exchange.caller(),
+                                        exchange.action(),
+                                        name,
+                                        editor -> editor.setPassword(name, password)))
+                        .thenRun(() -> warn(
+                                exchange,
+                                isOwn
+                                        ? operations.warnings().ofOwnPassword(name)
+                                        : operations.warnings().ofAssignedPassword(name))));
     }
 
     void deleteUser(Exchange exchange) {
         String name = exchange.parameters().required(USERNAME);
-        remove(exchange, name, "delete user ok!", editor -> editor.deleteUser(name));
+        remove(exchange, name, "delete user ok!", editor -> {
+            List<Sentence> warnings = operations.warnings().ofAccount(name);
+            return editor.deleteUser(name).thenRun(() -> warn(exchange, warnings));
+        });
     }
 
     /** Nacos creates its first administrator with this call. Here the users file has the first one. */
