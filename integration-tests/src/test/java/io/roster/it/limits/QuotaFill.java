@@ -43,6 +43,9 @@ enum QuotaFill {
     /** Three bytes in UTF-8, and six in the JSON of the native protocol. */
     private static final String LINE_SEPARATOR = Character.toString(0x2028);
 
+    /** With only line separators, a full quota would exceed the largest response, and no list could be counted. */
+    private static final String LONGEST_TEXT = LINE_SEPARATOR.repeat(12_000) + "a".repeat(4_375);
+
     /** Two characters, and twelve bytes in the JSON of Nacos. */
     private static final String EMOJI = Character.toString(0x1F600);
 
@@ -55,11 +58,7 @@ enum QuotaFill {
     int fill(HttpPort http, GrpcPort grpc) throws Exception {
         return switch (this) {
             case LONG_METADATA ->
-                register(
-                        grpc,
-                        10,
-                        i -> service(),
-                        i -> instance(i).putMetadata("zone", i + LINE_SEPARATOR.repeat(16_375)));
+                register(grpc, 10, i -> service(), i -> instance(i).putMetadata("zone", i + LONGEST_TEXT));
             case MANY_ENTRIES -> {
                 Map<String, String> entries = IntStream.range(0, 1_400)
                         .boxed()
