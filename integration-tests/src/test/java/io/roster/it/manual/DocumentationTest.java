@@ -41,7 +41,8 @@ class DocumentationTest {
 
     /** Names of files, headers and programs that look like those of threads. */
     private static final Set<String> NO_THREADS = Set.of(
-            "roster-sealed", "roster-removed",
+            "roster-sealed",
+            "roster-removed",
             "roster-cli",
             "roster-caller",
             "roster-commands",

@@ -19,21 +19,17 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.authentication.Accounts;
 import io.roster.server.security.authentication.LoginRevoker;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Grant.Scope;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.roster.server.security.principal.Caller;
-import io.roster.server.security.principal.PrincipalView;
-import io.roster.server.security.principal.Role;
-import io.roster.server.text.ErrorText;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** The calls of the Operator service about users and tokens. Thread: any. */
 public final class AccessCalls {

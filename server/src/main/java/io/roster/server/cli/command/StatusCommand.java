@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
-import io.roster.proto.v1.AnonymousHost;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.AnonymousHost;
 import io.roster.proto.v1.GetMoveRequest;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.ListMembersRequest;
@@ -17,8 +17,8 @@ import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.migration.MigrationStatusText;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** The command {@code status}. */

@@ -502,8 +502,7 @@ public final class SourceChecker {
             if ((!result.getLogin() && clients.token().isEmpty()) || !access.isOn()) {
                 return;
             }
-            if (!clients.token().isEmpty()
-                    && !access.authenticator().acceptsSignatureOf(clients.token())) {
+            if (!clients.token().isEmpty() && !access.authenticator().acceptsSignatureOf(clients.token())) {
                 add(Kind.KIND_DIFFERENCE, MigrationText.LOGIN_TOKENS.of(), MigrationText.SOURCE_TOKENS_REJECTED.of());
             }
             try {

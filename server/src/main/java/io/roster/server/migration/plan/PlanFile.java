@@ -22,8 +22,8 @@ public record PlanFile(Path path) {
 
     private static final int FORMAT_VERSION = 5;
 
-/** A file has the lowest version with all of its fields, so that a downgrade keeps the migration if it can. */
-private static final int VERSION_WITHOUT_VERDICT = 3;
+    /** A file has the lowest version with all of its fields, so that a downgrade keeps the migration if it can. */
+    private static final int VERSION_WITHOUT_VERDICT = 3;
 
     /** The tag and the value of the checksum. */
     private static final int HEADER_BYTES = 5;

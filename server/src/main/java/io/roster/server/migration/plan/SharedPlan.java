@@ -294,8 +294,11 @@ public final class SharedPlan {
                 .setVersion(plan.getVersion())
                 .setState(MoveStatus.State.STATE_FINISHED)
                 .build();
-        SavedMove.Builder builder = SavedMove.newBuilder(); if (isRunning && verdictVersion() > 0) { builder.setVerdict(verdict); } SavedMove next = builder
-                .setJoinedMs(joinedMs)
+        SavedMove.Builder builder = SavedMove.newBuilder();
+        if (isRunning && verdictVersion() > 0) {
+            builder.setVerdict(verdict);
+        }
+        SavedMove next = builder.setJoinedMs(joinedMs)
                 .setPlan(isRunning ? plan : ended)
                 .putAllAgreed(values)
                 .setJournalGeneration(isRunning ? journal.generation() : 0)

@@ -273,9 +273,12 @@ public final class DurableCommands {
     }
 
     /** Writers and migrations leave room for operators, and their other values leave room for disabling an instance. */
-private static double share(DurableCommand<?> command) {
- if (command instanceof DurableCommand.SwapOverride swap) { return Boolean.FALSE.equals(swap.next().values().enabled()) ? 0.75 : 0.5; }
- return 1; }
+    private static double share(DurableCommand<?> command) {
+        if (command instanceof DurableCommand.SwapOverride swap) {
+            return Boolean.FALSE.equals(swap.next().values().enabled()) ? 0.75 : 0.5;
+        }
+        return 1;
+    }
 
     /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
     public <T extends @Nullable Object> void restore(DurableCommand<T> command, Ack<T> ack) {

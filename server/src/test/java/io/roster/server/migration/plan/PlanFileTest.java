@@ -52,14 +52,22 @@ class PlanFileTest {
         }
     }
 
-    @Test void onlyAVerdictRaisesTheVersion() throws IOException {
-file.write(SAVED); assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion()).isEqualTo(3);
+    @Test
+    void onlyAVerdictRaisesTheVersion() throws IOException {
+        file.write(SAVED);
+        assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion())
+                .isEqualTo(3);
 
-SavedMove judged = SAVED.toBuilder().setVerdict(SourceVerdict.newBuilder().setPlanId("plan").setVersion(1)).build();
-file.write(judged); assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion()).isEqualTo(5);
-assertThat(file.read()).isEqualTo(judged); }
+        SavedMove judged = SAVED.toBuilder()
+                .setVerdict(SourceVerdict.newBuilder().setPlanId("plan").setVersion(1))
+                .build();
+        file.write(judged);
+        assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion())
+                .isEqualTo(5);
+        assertThat(file.read()).isEqualTo(judged);
+    }
 
-@Test
+    @Test
     void aFileWithoutVersionAndChecksumOpens() throws IOException {
         Files.write(path, SAVED.toByteArray());
         assertThat(file.read()).isEqualTo(SAVED);
