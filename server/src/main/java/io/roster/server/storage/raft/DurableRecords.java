@@ -4,6 +4,7 @@ package io.roster.server.storage.raft;
 
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.protobuf.UnsafeByteOperations;
 import io.roster.proto.storage.v1.Record;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -90,26 +92,21 @@ final class DurableRecords {
             first.setSettings(StoredMapper.settings(data.settings));
         }
         Map<InstanceKey, KeptOverride> overrides = Map.copyOf(data.overrides);
-        overrides.forEach((key, override) -> {
-            if (!data.instances.containsKey(key)) {
-                first.addOverrides(override.stored(key));
-            }
-        });
+        Map<InstanceKey, Instance> instances = Map.copyOf(data.instances);
         Map<InstanceKey, Long> times = Map.copyOf(data.inTrafficSinceMs);
-        List<List<Instance>> parts = parts(data);
+        List<List<InstanceKey>> parts = parts(data);
         return IntStream.range(0, parts.size()).mapToObj(part -> {
             StoredService.Builder stored = part == 0 ? first : StoredMapper.service(name);
-            for (Instance instance : parts.get(part)) {
-                stored.addClaims(StoredMapper.claim(instance, 0, 0));
-                Long sinceMs = times.get(instance.key());
+            for (InstanceKey key : parts.get(part)) {
+                Optional.ofNullable(instances.get(key))
+                        .ifPresent(instance -> stored.addClaims(StoredMapper.claim(instance, 0, 0)));
+                Long sinceMs = times.get(key);
                 if (sinceMs != null) {
-                    stored.addTrafficBuilder()
-                            .setKey(StoredMapper.key(instance.key()))
-                            .setInTrafficSinceMs(sinceMs);
+                    stored.addTrafficBuilder().setKey(StoredMapper.key(key)).setInTrafficSinceMs(sinceMs);
                 }
-                KeptOverride override = overrides.get(instance.key());
+                KeptOverride override = overrides.get(key);
                 if (override != null) {
-                    stored.addOverrides(override.stored(instance.key()));
+                    stored.addOverrides(override.stored(key));
                 }
             }
             return Record.newBuilder().setService(stored).build();
@@ -125,21 +122,23 @@ final class DurableRecords {
                 });
     }
 
-    /** Divides the instances into at least one part; each fits into one record, with its overrides. */
-    private static List<List<Instance>> parts(ServiceData data) {
-        List<List<Instance>> parts = new ArrayList<>();
-        List<Instance> part = new ArrayList<>();
+    /** Divides the instances and overrides into at least one part; each fits into one record. */
+    private static List<List<InstanceKey>> parts(ServiceData data) {
+        List<List<InstanceKey>> parts = new ArrayList<>();
+        List<InstanceKey> part = new ArrayList<>();
         long bytes = 0;
-        for (Instance instance : data.instances.values()) {
-            KeptOverride override = data.overrides.get(instance.key());
-            long size = MemoryLimits.of(instance) + (override == null ? 0 : MemoryLimits.of(override.values()));
+        for (InstanceKey key : Sets.union(data.instances.keySet(), data.overrides.keySet())) {
+            Instance instance = data.instances.get(key);
+            KeptOverride override = data.overrides.get(key);
+            long size = (instance == null ? 0 : MemoryLimits.of(instance))
+                    + (override == null ? 0 : MemoryLimits.of(override.values()));
             if (bytes + size > BYTES_PER_RECORD && !part.isEmpty()) {
                 parts.add(part);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             bytes += size;
-            part.add(instance);
+            part.add(key);
         }
         parts.add(part);
         return parts;
