@@ -369,10 +369,15 @@ public final class ChangeJournal implements LogListener {
 
     /** Reads a subject. Throws UNAVAILABLE while this server's data is known to be old. */
     public synchronized View view(ChangeSubject subject) {
+        checkCurrent();
+        return new View(SubjectData.of(shown, subject), Map.copyOf(pending.of(subject)));
+    }
+
+    /** Throws UNAVAILABLE while this server's data is known to be old. */
+    public synchronized void checkCurrent() {
         if ((isOpening && pending.size() > 0) || index < othersIndex) {
             throw RegistryException.unavailable("this server has not applied the whole Raft log yet");
         }
-        return new View(SubjectData.of(shown, subject), Map.copyOf(pending.of(subject)));
     }
 
     /** A change need not go to the source any more. If the value was changed again meanwhile, its entry stays. */

@@ -20,6 +20,7 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.storage.raft.DurableDrains;
@@ -73,6 +74,18 @@ public final class LocalServices {
     /** The override that is stored under a key. */
     public AttributedOverride override(ServiceName service, InstanceKey key) {
         return drains.override(service, key);
+    }
+
+    /** Throws UNAVAILABLE if a registration may lack a drain, because this server is still catching up. */
+    public void checkDrainsKnown(ClaimView claim) {
+        journal.checkCurrent();
+        Registration registration = claim.registration();
+        if (claim.drains().isEmpty()
+                && !drains.entry(registration.service(), storedKey(registration))
+                        .drains()
+                        .isEmpty()) {
+            throw RegistryException.unavailable("its drain has not taken effect yet");
+        }
     }
 
     /** The name of an instance that has its override or drains; else its listed key. */

@@ -260,6 +260,9 @@ final class OverrideSync {
         one.merge.confirm(sides.shown());
         if (one.edits.isEmpty() && (one.merge.isConfirmed() || one.seenMs - one.editedMs >= SourceReplicas.SPREAD_MS)) {
             synchronizer.checkMayMerge();
+            if (sides.shown().containsKey(OverrideMark.FIELD)) {
+                localServices.checkDrainsKnown(claim);
+            }
             InstanceKey key = localServices.storedKey(claim.registration());
             AttributedOverride stored = localServices.override(service, key);
             OverrideMerge.Result merged = one.merge.merge(stored, sides);
