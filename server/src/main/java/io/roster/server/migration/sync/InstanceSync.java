@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -161,7 +162,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         if (isOwned && synchronizer.mayWrite() && !synchronizer.plan().getReadOnly()) {
             long nowMs = synchronizer.nowMs();
             remote.update(source, all, there, synchronizer.mayRemove(), nowMs);
-            if (remote.renew(source, there, synchronizer.nowMs())) {
+            if (remote.renew(source, there, returning(claims), synchronizer.nowMs())) {
                 again(0);
             }
             if (remote.isWaiting(nowMs)) {
@@ -194,6 +195,16 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     private boolean isCopied(Instance instance) {
         return (instance.isEnabled() || synchronizer.syncsOverrides())
                 && (!instance.isPersistent() || synchronizer.isReserve());
+    }
+
+    /** The instances with a bridge, unless a stream keeps them registered here. */
+    private Predicate<InstanceKey> returning(List<ClaimView> claims) {
+        return key -> synchronizer.bridgedUntilMs(key) != 0
+                && claims.stream()
+                        .map(ClaimView::registration)
+                        .noneMatch(each -> each.instance().key().equals(key)
+                                && !each.isLeased()
+                                && !MigrationMarks.isCopy(each.instance()));
     }
 
     private boolean isAccepted(Instance instance, Map<InstanceKey, String> refusals) {

@@ -104,7 +104,8 @@ final class OverrideEdits {
         Map<String, String> fields = new HashMap<>();
         own.forEach((field, value) -> {
             if (!field.equals(ENABLED) && (marked.containsKey(field) || !value.equals(base.get(field)))) {
-                fields.put(field, field.equals(WEIGHT) ? Objects.requireNonNull(base.get(WEIGHT)) : "");
+                String replaced = OverrideMark.noted(field, base.getOrDefault(field, ""));
+                fields.put(field, sides.hasOriginalThere() ? marked.getOrDefault(field, replaced) : replaced);
             }
         });
         return fields;
@@ -122,13 +123,22 @@ final class OverrideEdits {
                         HashMap::new));
     }
 
-    /** Entries that this side has set or copied before, and those that hide a new registration here. */
+    /**
+     * Entries that this side has set or copied before, and those that hide a new registration here. If an operator has
+     * removed a copied override, also the registered entries that Nacos's console has saved in it.
+     */
     private Set<String> metadataToRemove() {
+        boolean isReset = !sides.hasOriginalThere()
+                && stored.isEmpty()
+                && own.isEmpty()
+                && marked.isEmpty()
+                && (differs(ENABLED) || differs(WEIGHT));
         return sides.shown().keySet().stream()
                 .filter(field -> OverrideFields.isMetadata(field)
                         && !field.equals(OverrideMark.FIELD)
                         && !stored.containsKey(field))
-                .filter(field -> marked.containsKey(field)
+                .filter(field -> isReset
+                        || marked.containsKey(field)
                         || (differs(field)
                                 && !Objects.equals(
                                         sides.shown().get(field),

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * The value of {@link MigrationMarks#OVERRIDE}, such as {@code roster-7f3a;enabled;weight=5.0}: the migration, and the
- * fields that it has set in the source. The weight has the value that it replaced.
+ * fields that it has set in the source. The weight has the value that it replaced, and a metadata field a digest of it.
  *
  * <p>The mark is part of the source's override. So it survives a restart of Roster, and ends when that override expires
  * or is replaced. The mark of an earlier migration counts as none: its values now belong to the source.
@@ -41,19 +41,25 @@ record OverrideMark(String migration) {
                 marked.put(WEIGHT, weight.toString());
             } else if (part.equals(ENABLED)) {
                 marked.put(ENABLED, "true");
-            } else if (OverrideFields.isMetadata(part)) {
-                marked.put(part.replace("%3B", ";").replace("%25", "%"), "");
+            } else if (OverrideFields.isMetadata(part) && part.contains("=")) {
+                int end = part.lastIndexOf('=');
+                marked.put(part.substring(0, end).replace("%3B", ";").replace("%25", "%"), part.substring(end + 1));
             }
         }
         return marked;
     }
 
+    /** How the mark notes a replaced value. Metadata may be too long to repeat. */
+    static String noted(String field, String value) {
+        return field.equals(WEIGHT) ? value : Integer.toHexString(value.hashCode());
+    }
+
     String write(Map<String, String> marked) {
         return marked.keySet().stream()
                 .sorted()
-                .map(field -> field.equals(WEIGHT)
-                        ? WEIGHT + '=' + marked.get(field)
-                        : field.replace("%", "%25").replace(";", "%3B"))
+                .map(field -> field.equals(ENABLED)
+                        ? field
+                        : field.replace("%", "%25").replace(";", "%3B") + '=' + marked.get(field))
                 .collect(Collectors.joining(";", migration + ';', ""));
     }
 

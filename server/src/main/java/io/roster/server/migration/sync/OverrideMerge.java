@@ -188,7 +188,9 @@ final class OverrideMerge {
             return value.equals(sides.replica().get(field));
         }
         String replaced = mark.read(before).get(field);
-        return replaced != null && (!field.equals(WEIGHT) || value.equals(replaced) || value.equals(DEFAULT_WEIGHT));
+        return replaced != null
+                && (replaced.equals(OverrideMark.noted(field, value))
+                        || (field.equals(WEIGHT) && value.equals(DEFAULT_WEIGHT)));
     }
 
     private boolean isChanged(String field, Map<String, String> shown) {

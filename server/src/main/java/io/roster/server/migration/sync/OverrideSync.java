@@ -251,8 +251,14 @@ final class OverrideSync {
 
     private void merge(Source source, ClaimView claim, Instance shown, InstanceSides sides) throws IOException {
         Tracked one = track(shown.key());
-        if (one.replica.isEmpty() != sides.hasOriginalThere()
-                || synchronizer.plan().getReadOnly()) {
+        boolean hasArrived = one.replica.isEmpty() && !sides.hasOriginalThere();
+        boolean hasLostValues = !one.replica.isEmpty()
+                && sides.hasOriginalThere()
+                && !source.reader().keepsOverrides();
+        if (hasLostValues) {
+            one.merge.onLoss();
+        }
+        if (hasArrived || hasLostValues || synchronizer.plan().getReadOnly()) {
             one.merge.onGap();
         }
         one.replica = sides.replica();

@@ -57,6 +57,9 @@ public final class ServiceSync extends SyncItem {
     /** The instances whose address the migration has registered in another cluster. Nacos 2 keeps only the later one. */
     private final Set<InstanceKey> displaced = new HashSet<>();
 
+    /** The instances that the migration has just created in the source, where an earlier override may still apply. */
+    private final Set<InstanceKey> created = new HashSet<>();
+
     /** Whether the running comparison has looked for data loss in the source. */
     private boolean hasProbed;
 
@@ -128,6 +131,9 @@ public final class ServiceSync extends SyncItem {
                     isJustConnected && synchronizer.connection().hasFailed();
             displaced.removeIf(key -> !view.data().instances().containsKey(key)
                     || (theirs.containsKey(key) && sameAddress(view, key).allMatch(theirs::containsKey)));
+            created.removeIf(key -> isReconnected
+                    || !view.data().instances().containsKey(key)
+                    || digest(view.data().effective(key)) == digest(theirs.get(key)));
             present.addAll(staleOverrides.compare(view.data(), theirs, mayBeIncomplete));
             for (InstanceKey key : Sets.union(view.data().instances().keySet(), theirs.keySet())) {
                 present.add(SubjectData.instancePart(key));
@@ -294,6 +300,7 @@ public final class ServiceSync extends SyncItem {
                             } else if (there == null) {
                                 sameAddress(view, key).forEach(displaced::add);
                                 source.writer().register(service, value);
+                                created.add(key);
                                 agreeOnHealth(value);
                             } else {
                                 // Its health needs a change of its own.
@@ -310,7 +317,8 @@ public final class ServiceSync extends SyncItem {
             boolean hasService,
             ChangeEvidence.Difference difference)
             throws IOException {
-        if (!difference.looksLikeLoss() || (there != null && staleOverrides.hides(there, view.data()))) {
+        if (!difference.looksLikeLoss()
+                || (there != null && (created.contains(key) || staleOverrides.hides(there, view.data())))) {
             return Verdict.PROVEN;
         }
         Verdict verdict = judge(difference);

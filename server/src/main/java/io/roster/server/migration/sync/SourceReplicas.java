@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -247,16 +248,22 @@ public final class SourceReplicas {
         }
     }
 
-    /** Sends some of the heartbeats that are due. Returns whether there are more. */
-    boolean renew(Source source, Map<InstanceKey, Instance> wanted, long nowMs) throws IOException {
+    /**
+     * Sends some of the heartbeats that are due. Returns whether there are more.
+     *
+     * @param isReturning whether an HTTP client may just be taking the place of a replica, which a registration would undo
+     */
+    boolean renew(Source source, Map<InstanceKey, Instance> wanted, Predicate<InstanceKey> isReturning, long nowMs)
+            throws IOException {
         List<Instance> due = wanted.values().stream()
                 .filter(copy -> renewalsMs.getOrDefault(copy.key(), Long.MAX_VALUE) <= nowMs)
                 .toList();
         for (Instance copy : Iterables.limit(due, RENEWED_AT_ONCE)) {
-            renewalsMs.put(copy.key(), nowMs + RENEW_MS);
+            boolean isOverridden = overridden.mayBeOverridden(copy.key());
+            renewalsMs.put(copy.key(), nowMs + (isOverridden ? SPREAD_MS : RENEW_MS));
             // A heartbeat would make it healthy.
             if (!copy.isHealthy()
-                    || overridden.mayBeOverridden(copy.key())
+                    || (isOverridden && !isReturning.test(copy.key()))
                     || !source.writer().renew(service, copy.key())) {
                 write(source, copy, false, nowMs);
             }

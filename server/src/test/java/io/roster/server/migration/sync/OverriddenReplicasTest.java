@@ -92,11 +92,23 @@ class OverriddenReplicasTest {
         assertThat(nacos.list()).containsExactly(ORIGINAL);
     }
 
+    @Test
+    void aRenewalDoesNotReplaceTheRegistrationOfAReturningHttpClient() throws IOException {
+        run(5, WANTED);
+        nacos.put(true, 5, Map.of());
+        run(5, WANTED);
+
+        nacos.registerReplica(ORIGINAL);
+        replicas.renew(nacos.source(), WANTED, key -> true, nowMs + 60_000);
+
+        assertThat(nacos.list()).containsExactly(ORIGINAL.withWeight(5));
+    }
+
     private void run(int seconds, Map<InstanceKey, Instance> wanted) throws IOException {
         for (int i = 0; i < seconds; i++) {
             nowMs += 1_000;
             replicas.update(nacos.source(), new SourceReader.Listing(nacos.list(), false), wanted, true, nowMs);
-            replicas.renew(nacos.source(), wanted, nowMs);
+            replicas.renew(nacos.source(), wanted, key -> false, nowMs);
         }
     }
 }

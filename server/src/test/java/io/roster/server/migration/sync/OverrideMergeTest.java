@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded sequences of edits on both sides, moves, restarts and expiries, compared with what the operators meant. */
 class OverrideMergeTest {
+    private static final String LANE = "la;n=e%";
     private static final Instance REGISTERED =
-            Instance.of("127.0.0.9", 80).withWeight(2).withMetadata(Map.of("version", "1"));
+            Instance.of("127.0.0.9", 80).withWeight(2).withMetadata(Map.of("version", "1", LANE, "main"));
     private static final OverrideMark MARK = new OverrideMark("roster-1");
-    private static final String LANE = "la;ne%";
 
     private enum Step {
         DRAIN,
@@ -81,6 +81,30 @@ class OverrideMergeTest {
         sides.take(Step.UNDRAIN, 0);
 
         assertThat(sides.both()).noneMatch(Instance::isEnabled);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScriptInTheSourceReplacesEarlierValues(boolean isMoved) {
+        Sides sides = sides(isMoved, Step.WEIGHT_HERE, Step.LANE_HERE);
+
+        sides.nacos.put(true, 4, Map.of(LANE, "white"));
+        sides.settle();
+
+        assertThat(sides.both())
+                .containsOnly(new InstanceOverride(true, 4.0, Map.of(LANE, "white")).applyTo(REGISTERED));
+    }
+
+    @Test
+    void removingACopyFreesTheMetadataThatTheConsoleHasSaved() {
+        Sides sides = sides(true, Step.WEIGHT_THERE);
+        Instance next = REGISTERED.withMetadata(Map.of("version", "2"));
+
+        sides.stored = AttributedOverride.NONE;
+        sides.settle();
+        sides.nacos.connect(next);
+
+        assertThat(sides.nacos.list()).startsWith(next);
     }
 
     @Test
@@ -219,13 +243,13 @@ class OverrideMergeTest {
                 stored = OverrideMerge.onArrival(
                         stored, InstanceSides.fields(MARK.remove(shown())), InstanceSides.fields(REGISTERED));
                 nacos.disconnect();
+                merge.onGap();
             } else {
                 nacos.connect(REGISTERED);
             }
             assertThat(both())
                     .as("before the next comparison")
                     .allMatch(each -> !each.isEnabled() || (meant.isEnabled() && !isDrained));
-            merge.onGap();
         }
 
         private void registerReplica() {

@@ -177,6 +177,23 @@ class MoveOverridesTest extends Sites {
     }
 
     @Test
+    void anOverrideOfTheSourceThatOutlivesADeploymentIsNotHeld() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        here.mirror(Api.NACOS_2.at(there.port()));
+        here.register("db", persistent(1).setWeight(3));
+        awaitWeights(there, 3.0);
+        here.deregister("db", 1, false);
+        there.awaitPorts("db");
+        // Nacos keeps an override for a minute after its instance.
+        there.operator().setOverride(override(1).setWeight(3).build());
+
+        here.register("db", persistent(1));
+
+        awaitWeights(here, 3.0);
+    }
+
+    @Test
     void aDrainSaysThatItDoesNotWaitForTheSource() throws IOException {
         Site there = site("there");
         Site here = site("here");
