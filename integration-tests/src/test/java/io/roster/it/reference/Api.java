@@ -42,6 +42,10 @@ public final class Api {
         return new Api(url, otherToken);
     }
 
+    public String token() {
+        return token;
+    }
+
     String url() {
         return url;
     }

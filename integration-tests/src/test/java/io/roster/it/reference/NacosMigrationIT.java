@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,9 +35,9 @@ import org.junit.jupiter.params.provider.MethodSource;
         matches = ".+",
         disabledReason = "no Nacos server is given (expected: -Droster.nacos=DIR,...)")
 @ParameterizedClass
-@MethodSource("downloads")
+@MethodSource("io.roster.it.reference.NacosDownload#given")
 class NacosMigrationIT {
-    private final Path download;
+    private final NacosDownload download;
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
     /** What users have set on either side: contents by data ID, and the weights of the persistent instances by IP address. */
@@ -50,19 +49,17 @@ class NacosMigrationIT {
     private NacosServer nacos;
     private ReferenceDeployment site;
 
-    NacosMigrationIT(Path download) {
+    NacosMigrationIT(NacosDownload download) {
         this.download = download;
-    }
-
-    static Stream<Path> downloads() {
-        return Stream.of(System.getProperty("roster.nacos").split(",", -1)).map(Path::of);
     }
 
     @BeforeEach
     void startBothSides() throws Exception {
         folder = ReferenceDeployment.newFolder();
-        nacos = new NacosServer(download.toAbsolutePath(), folder.resolve("nacos"));
+        nacos = new NacosServer(
+                download, folder.resolve("nacos"), "127.0.0.9", List.of("-Dnacos.core.auth.enabled=true"));
         started.push(nacos);
+        nacos.launch();
         nacos.prepare();
         nacos.addUser("reader", "r");
         nacos.addUser(NAMESPACE, "rw");

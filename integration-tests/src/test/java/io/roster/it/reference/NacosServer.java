@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.net.HostAndPort;
 import io.roster.bench.process.ServerProcess;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
@@ -19,24 +20,27 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A standalone Nacos from an unpacked download, with authentication on and its data in another folder. It listens on all
+ * A real Nacos server without its console, with its data and logs in a folder of its own. It listens on all
  * addresses. The calls use none of Roster's code, and work on the namespace {@link #NAMESPACE}. Used by one thread.
  */
-final class NacosServer implements AutoCloseable {
-    static final String NAMESPACE = "shop";
+public final class NacosServer implements AutoCloseable {
+    public static final String NAMESPACE = "shop";
 
     /** The administrator's name and password. */
-    static final String ADMIN = "nacos";
+    public static final String ADMIN = "nacos";
 
-    private static final String IP = "127.0.0.9";
     private static final JsonMapper JSON = new JsonMapper();
 
     private final HttpClient http =
@@ -44,20 +48,47 @@ final class NacosServer implements AutoCloseable {
     private final int port = RosterProcess.freePorts();
     private final Path home;
     private final boolean isVersion3;
-    private final ExternalProgram process;
+    private final NacosDownload download;
+    private final String ip;
+    private final List<String> options;
+    private @Nullable ExternalProgram process;
     private String token = "";
 
-    NacosServer(Path download, Path home) throws IOException {
+    /**
+     * Starts nothing yet.
+     *
+     * @param options system properties, which replace those of a standalone server with Nacos's default security
+     */
+    public NacosServer(NacosDownload download, Path home, String ip, List<String> options) throws IOException {
+        this.download = download;
+        this.ip = ip;
+        this.options = options;
         this.home = home;
         Path conf = Files.createDirectories(home.resolve("conf"));
-        try (Stream<Path> files = Files.list(download.resolve("conf"))) {
+        try (Stream<Path> files = Files.list(download.conf())) {
             for (Path file : files.toList()) {
                 Files.copy(file, conf.resolve(file.getFileName()));
             }
         }
-        isVersion3 = Files.readString(conf.resolve("application.properties")).contains("nacos.server.main.port");
+        isVersion3 = download.isVersion3();
+    }
+
+    /** Sets the addresses of the servers of its cluster. */
+    public void setMembers(List<String> addresses) throws IOException {
+        Files.write(home.resolve("conf/cluster.conf"), addresses);
+    }
+
+    /** Starts the process, with the data of its earlier runs. */
+    public void launch() throws IOException {
+        Path conf = home.resolve("conf");
         List<String> command = new ArrayList<>(
                 List.of(ServerProcess.java(), "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(ExternalProgram.UNVERIFIED);
+        command.addAll(List.of("-Xms512m", "-Xlog:disable"));
+        command.add(
+                Files.exists(download.cdsArchive())
+                        ? "-XX:SharedArchiveFile=" + download.cdsArchive()
+                        : "-XX:ArchiveClassesAtExit=" + newArchive());
         for (String opened : List.of("java.lang", "java.lang.reflect", "java.util")) {
             command.add("--add-opens=java.base/" + opened + "=ALL-UNNAMED");
         }
@@ -69,29 +100,45 @@ final class NacosServer implements AutoCloseable {
                 "-Dnacos.standalone=true",
                 // On a busy machine, the embedded database needs longer than the default.
                 "-Ddb.pool.config.connectionTimeout=120000",
-                "-Dnacos.server.ip=" + IP,
+                "-Dnacos.server.ip=" + ip,
                 (isVersion3 ? "-Dnacos.server.main.port=" : "-Dserver.port=") + port,
-                "-Dnacos.deployment.type=merged",
-                "-Dnacos.console.port=" + RosterProcess.freePorts(),
-                "-Dnacos.core.auth.enabled=true",
+                "-Dnacos.deployment.type=server",
                 "-Dnacos.core.auth.caching.enabled=false",
                 "-Dnacos.core.auth.server.identity.key=identity",
                 "-Dnacos.core.auth.server.identity.value=test",
                 "-Dnacos.core.auth.default.token.secret.key=" + Servers.TOKEN_KEY,
-                "-Dnacos.core.auth.plugin.nacos.token.secret.key=" + Servers.TOKEN_KEY,
-                "-jar",
-                download.resolve("target/nacos-server.jar").toString(),
+                "-Dnacos.core.auth.plugin.nacos.token.secret.key=" + Servers.TOKEN_KEY));
+        command.addAll(options);
+        command.addAll(download.program());
+        command.addAll(List.of(
                 "--spring.config.additional-location=" + conf.toUri(),
                 "--logging.config=" + conf.resolve("nacos-logback.xml")));
         process = ExternalProgram.start(command);
     }
 
-    /** Waits for the start, logs in and creates the namespace. */
-    void prepare() throws IOException, InterruptedException {
+    public void awaitStart() {
         Wait.until(
                 "the start of Nacos",
-                () -> process.hasPrinted(
-                        line -> line.contains((isVersion3 ? "Console" : "Nacos") + " started successfully")));
+                () -> process()
+                        .hasPrinted(line ->
+                                line.contains((isVersion3 ? "Server API" : "Nacos") + " started successfully")));
+    }
+
+    /** Stops it as its shutdown script does. */
+    public void stop() throws IOException, InterruptedException {
+        process().stop();
+        assertThat(process().awaitEnd(Timeouts.PROCESS))
+                .as("the end of %s", process)
+                .isTrue();
+        close();
+        if (Files.exists(newArchive())) {
+            Files.move(newArchive(), download.cdsArchive(), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    /** Waits for the start, logs in and creates the namespace. */
+    public void prepare() throws IOException, InterruptedException {
+        awaitStart();
         // Before 2.4 this route is missing, and the password is preset.
         send("POST", authRoute("user") + "/admin?password=" + ADMIN);
         token = JSON.readTree(call("POST", authRoute("user") + "/login?username=" + ADMIN + "&password=" + ADMIN))
@@ -107,12 +154,12 @@ final class NacosServer implements AutoCloseable {
         return port;
     }
 
-    String address() {
-        return IP + ':' + port;
+    public String address() {
+        return ip + ':' + port;
     }
 
     boolean hasGrpc() {
-        return process.output().stream().noneMatch(line -> line.contains("Nacos 1."));
+        return process().output().stream().noneMatch(line -> line.contains("Nacos 1."));
     }
 
     /** @param action r or rw */
@@ -127,7 +174,7 @@ final class NacosServer implements AutoCloseable {
                                 + action));
     }
 
-    void publish(String dataId, String content) throws IOException, InterruptedException {
+    public void publish(String dataId, String content) throws IOException, InterruptedException {
         call("POST", config(dataId) + "&content=" + URLEncoder.encode(content, StandardCharsets.UTF_8));
     }
 
@@ -151,8 +198,26 @@ final class NacosServer implements AutoCloseable {
                                 .formatted(ip, NAMESPACE, service, port, weight)));
     }
 
+    /** Saves the values of an ephemeral instance, as the console does. */
+    public void override(
+            String service, HostAndPort instance, boolean isEnabled, double weight, Map<String, String> metadata)
+            throws IOException, InterruptedException {
+        call(
+                "PUT",
+                "/%s/ns/instance?namespaceId=%s&serviceName=%s&ip=%s&port=%d&enabled=%s&weight=%s&metadata=%s"
+                        .formatted(
+                                isVersion3 ? "v3/admin" : "v1",
+                                NAMESPACE,
+                                service,
+                                instance.getHost(),
+                                instance.getPort(),
+                                isEnabled,
+                                weight,
+                                URLEncoder.encode(JSON.writeValueAsString(metadata), StandardCharsets.UTF_8)));
+    }
+
     /** The weights of a service's instances, by IP address. */
-    Map<String, Double> weights(String service) throws IOException, InterruptedException {
+    public Map<String, Double> weights(String service) throws IOException, InterruptedException {
         JsonNode list =
                 JSON.readTree(call("GET", "/v1/ns/instance/list?namespaceId=" + NAMESPACE + "&serviceName=" + service));
         return list.path("hosts")
@@ -178,8 +243,21 @@ final class NacosServer implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        process.close();
+    public void close() throws IOException {
+        if (process != null) {
+            process.close();
+            Files.write(
+                    home.resolve("output.log"), process.output(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            process = null;
+        }
+    }
+
+    private ExternalProgram process() {
+        return Objects.requireNonNull(process, "Nacos does not run");
+    }
+
+    private Path newArchive() throws IOException {
+        return download.cdsArchive().resolveSibling(port + ".jsa");
     }
 
     private String authRoute(String subject) {

@@ -1,0 +1,99 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.fleet;
+
+import com.google.common.net.HostAndPort;
+import io.roster.it.reference.NacosDownload;
+import io.roster.it.reference.NacosServer;
+import io.roster.it.reference.Wait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Real Nacos servers with their default security. Used by one thread. */
+final class NacosSide implements Side {
+
+    /** Nacos deletes an override so long after a deregistration of its address. The default is a minute. */
+    static final Duration EXPIRY = Duration.ofSeconds(15);
+
+    /** How often Nacos looks for expired overrides, by default. */
+    static final Duration CLEANER_INTERVAL = Duration.ofSeconds(5);
+
+    private final List<NacosServer> servers = new ArrayList<>();
+
+    /** Starts nothing yet. */
+    NacosSide(NacosDownload download, Path folder, int size, List<String> database) throws IOException {
+        List<String> options = new ArrayList<>(database);
+        options.add("-Dnacos.standalone=" + (size == 1));
+        options.add("-Dnacos.core.member.lookup.type=file");
+        options.add("-Dnacos.naming.clean.expired-metadata.expired-time=" + EXPIRY.toMillis());
+        for (int i = 0; i < size; i++) {
+            servers.add(new NacosServer(download, folder.resolve("nacos-" + i), "127.0.0." + (9 + i), options));
+        }
+    }
+
+    void startAll() throws Exception {
+        for (NacosServer server : servers) {
+            server.setMembers(addresses());
+            server.launch();
+        }
+        servers.forEach(NacosSide::awaitReady);
+        servers.get(0).prepare();
+    }
+
+    @Override
+    public List<String> addresses() {
+        return servers.stream().map(NacosServer::address).toList();
+    }
+
+    @Override
+    public void stop(int server) throws Exception {
+        servers.get(server).stop();
+    }
+
+    @Override
+    public void start(int server) throws IOException {
+        servers.get(server).launch();
+        awaitReady(servers.get(server));
+    }
+
+    @Override
+    public void publish(long content) throws Exception {
+        servers.get(0).publish(Client.CONFIG, Long.toString(content));
+    }
+
+    @Override
+    public void setEnabled(Provider provider, boolean isEnabled) throws Exception {
+        servers.get(0).override(Provider.SERVICE, address(provider), isEnabled, 1, Map.of());
+    }
+
+    @Override
+    public void override(Provider provider, MigrationOracle.Values values) throws Exception {
+        servers.get(0)
+                .override(Provider.SERVICE, address(provider), true, values.weight(), Map.of("lane", values.lane()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (NacosServer server : servers) {
+            server.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Nacos";
+    }
+
+    private static void awaitReady(NacosServer server) {
+        server.awaitStart();
+        Wait.untilAsserted("the lists of Nacos", () -> server.weights(Provider.SERVICE));
+    }
+
+    private static HostAndPort address(Provider provider) {
+        return HostAndPort.fromParts(provider.ip, provider.port);
+    }
+}
