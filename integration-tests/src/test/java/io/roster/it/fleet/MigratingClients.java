@@ -19,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,7 @@ final class MigratingClients implements AutoCloseable {
     private final Map<String, MigrationOracle.Consumer> consumers = new ConcurrentHashMap<>();
     private final Map<String, Polling> pollers = new HashMap<>();
     private final Set<String> redirectable = new TreeSet<>();
+    private final Set<Provider> httpProviders = new HashSet<>();
     private final ExternalProgram version1;
     private final ExternalProgram version2;
 
@@ -61,6 +63,9 @@ final class MigratingClients implements AutoCloseable {
     }
 
     void provide(ClientKind kind, Provider provider, String lane) {
+        if (kind == ClientKind.NACOS_1) {
+            httpProviders.add(provider);
+        }
         ask(
                 kind,
                 "provide %s %s %s %d %s"
@@ -93,6 +98,10 @@ final class MigratingClients implements AutoCloseable {
             consumer(server).end();
             Objects.requireNonNull(pollers.remove(server)).close();
         }
+    }
+
+    Set<Provider> httpProvidersAt(Side side) {
+        return side.addresses().contains(virtualIp.firstServer()) ? Set.copyOf(httpProviders) : Set.of();
     }
 
     /** The gRPC clients that can move, and whose discovery connection is at this registry. */
@@ -171,13 +180,14 @@ final class MigratingClients implements AutoCloseable {
             return Optional.of(JSON.readTree(response.body())
                     .path("hosts")
                     .valueStream()
-                    .filter(each -> each.path("healthy").asBoolean()
-                            && each.path("enabled").asBoolean())
+                    .filter(each -> each.path("enabled").asBoolean())
                     .map(each -> each.path("ip").asText()
                             + '*'
                             + each.path("weight").asDouble()
                             + '*'
-                            + each.at("/metadata/lane").asText())
+                            + each.at("/metadata/lane").asText()
+                            + '*'
+                            + each.path("healthy").asBoolean())
                     .collect(Collectors.joining(",")));
         } catch (IOException | InterruptedException stopped) {
             return Optional.empty();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * provide ID SERVERS IP PORT LANE   registers an instance, or registers it again
- * consume ID SERVERS                prints "list ID SERVER IP*WEIGHT*LANE,..." and "config ID CONTENT" from now on
+ * consume ID SERVERS                prints "list ID SERVER IP*WEIGHT*LANE*HEALTHY,..." and "config ID CONTENT"
  * locate ID                         returns the server of the discovery connection, or "unknown"
  * close ID
  * </pre>
@@ -106,12 +106,14 @@ final class MigratingClientsProgram {
                 event -> System.out.println("list " + id + ' ' + server() + ' '
                         + ((NamingEvent) event)
                                 .getInstances().stream()
-                                        .filter(each -> each.isHealthy() && each.isEnabled())
+                                        .filter(Instance::isEnabled)
                                         .map(each -> each.getIp()
                                                 + '*'
                                                 + each.getWeight()
                                                 + '*'
-                                                + each.getMetadata().get("lane"))
+                                                + each.getMetadata().get("lane")
+                                                + '*'
+                                                + each.isHealthy())
                                         .collect(Collectors.joining(","))));
         configs = NacosFactory.createConfigService(settings("config"));
         configs.addListener(Client.CONFIG, "DEFAULT_GROUP", new AbstractListener() {

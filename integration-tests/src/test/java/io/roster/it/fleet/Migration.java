@@ -40,6 +40,7 @@ final class Migration implements AutoCloseable {
     final RosterSide roster;
     final MigratingClients clients;
 
+    private final MigrationSetup setup;
     private final PrintStream steps;
     private final PrintStream lists;
     private final MigrationOracle oracle;
@@ -65,7 +66,8 @@ final class Migration implements AutoCloseable {
         ONLY_ROSTER
     }
 
-    Migration(Path folder, NacosSide nacos, RosterSide roster) throws IOException {
+    Migration(Path folder, MigrationSetup setup, NacosSide nacos, RosterSide roster) throws IOException {
+        this.setup = setup;
         this.nacos = nacos;
         this.roster = roster;
         steps = new PrintStream(folder.resolve("steps.log").toFile(), StandardCharsets.UTF_8);
@@ -171,12 +173,18 @@ final class Migration implements AutoCloseable {
 
     /** Restarts the servers one by one. Meanwhile, the other registry gets content that this one lacks. */
     void restart(Side side) {
+        if (side.equals(nacos) && !setup.restartsNacos()) {
+            return;
+        }
         boolean canMove = phase == Phase.BOTH_ADDRESSES || phase == Phase.CUT_OVER || phase == Phase.ROLLED_BACK;
         for (int i = 0; i < side.addresses().size(); i++) {
             int server = i;
             step("restart " + side + ' ' + server, () -> {
                 if (side.equals(nacos)) {
                     oracle.allow(Allowance.NACOS_FORGETS_INSTANCES);
+                }
+                if (side.equals(nacos) && side.addresses().size() > 1) {
+                    oracle.allow(Allowance.NACOS_MISSES_HEARTBEATS, clients.httpProvidersAt(nacos));
                 }
                 if (canMove) {
                     oracle.allow(Allowance.VALUES_FOLLOW_A_MOVE);
@@ -231,7 +239,8 @@ final class Migration implements AutoCloseable {
     private void awaitNews() {
         content++;
         oracle.expect(pulse, new Values(1, "step-" + content));
-        clients.provide(ClientKind.NACOS_2, pulse, "step-" + content);
+        // After a restart, a Nacos cluster would list the old metadata of a gRPC client too.
+        clients.provide(setup.size() == 1 ? ClientKind.NACOS_2 : ClientKind.NACOS_1, pulse, "step-" + content);
         attempt(() -> writable().get((int) (content % writable().size())).publish(content));
         waitFor(() -> overdue.containsAll(oracle.pending(content)));
         Set<String> pending = oracle.pending(content);

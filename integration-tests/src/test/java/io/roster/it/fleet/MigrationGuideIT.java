@@ -3,6 +3,7 @@
 package io.roster.it.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.roster.it.reference.NacosDownload;
 import io.roster.it.reference.NacosServer;
@@ -37,29 +38,36 @@ class MigrationGuideIT {
     @ParameterizedTest
     @MethodSource("io.roster.it.reference.NacosDownload#given")
     void standalone(NacosDownload download) throws Exception {
-        migrate(download, newFolder("standalone-" + download), 1, List.of());
+        migrate(download, newFolder("standalone-" + download), MigrationSetup.STANDALONE, List.of());
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "roster.mysql",
-            matches = ".+",
-            disabledReason = "no MySQL is given (expected: -Droster.mysql=DIR)")
     void cluster() throws Exception {
+        migrateCluster("cluster-", MigrationSetup.CLUSTER);
+    }
+
+    @Test
+    void clusterWithExpiry() throws Exception {
+        migrateCluster("cluster-with-expiry-", MigrationSetup.CLUSTER_WITH_EXPIRY);
+    }
+
+    private static void migrateCluster(String name, MigrationSetup setup) throws Exception {
+        assumeTrue(System.getProperty("roster.mysql") != null, "no MySQL is given (expected: -Droster.mysql=DIR)");
         NacosDownload download = NacosDownload.given().get(0);
-        Path folder = newFolder("cluster-" + download);
+        Path folder = newFolder(name + download);
         try (MySql database = new MySql(
                 Path.of(System.getProperty("roster.mysql")),
                 folder.resolve("mysql"),
                 download.conf().resolve("mysql-schema.sql"))) {
-            migrate(download, folder, 3, database.awaitOptions());
+            migrate(download, folder, setup, database.awaitOptions());
         }
     }
 
-    private static void migrate(NacosDownload download, Path folder, int size, List<String> database) throws Exception {
-        try (NacosSide nacos = new NacosSide(download, folder, size, database);
-                RosterSide roster = new RosterSide(folder, size);
-                Migration migration = new Migration(folder, nacos, roster)) {
+    private static void migrate(NacosDownload download, Path folder, MigrationSetup setup, List<String> database)
+            throws Exception {
+        try (NacosSide nacos = new NacosSide(download, folder, setup, database);
+                RosterSide roster = new RosterSide(folder, setup.size());
+                Migration migration = new Migration(folder, setup, nacos, roster)) {
             if (download.isVersion3()) {
                 roster.protectOperations();
             }

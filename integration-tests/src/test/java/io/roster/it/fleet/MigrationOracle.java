@@ -10,13 +10,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,12 +47,18 @@ final class MigrationOracle {
     /** Values that were replaced since the last {@link #settle}. */
     private final SetMultimap<Provider, Values> former = HashMultimap.create();
 
-    private final Set<Allowance> allowances = EnumSet.noneOf(Allowance.class);
+    private final SetMultimap<Allowance, Provider> allowances = HashMultimap.create();
 
     /** All exceptions to the rules. Each ends with the restart that causes it, and each use is logged. */
     enum Allowance {
         /** Nacos keeps ephemeral instances only in memory, so its own lists lack them until they are registered again. */
         NACOS_FORGETS_INSTANCES,
+
+        /**
+         * A server of a Nacos cluster that takes over an HTTP client does not know its last heartbeat. It marks the instance
+         * as unhealthy until the next one, and Roster copies that.
+         */
+        NACOS_MISSES_HEARTBEATS,
 
         /** After an unannounced move, an instance may have its registered values for a moment. A hidden one stays hidden. */
         VALUES_FOLLOW_A_MOVE
@@ -61,6 +67,12 @@ final class MigrationOracle {
     /** The weight of an instance, and the value of its metadata key {@code lane}. */
     record Values(double weight, String lane) {
         static final Values REGISTERED = new Values(1, "main");
+
+        /** The weight and the metadata of one change may arrive one after the other. */
+        boolean isMadeOf(Set<Values> others) {
+            return others.stream().anyMatch(each -> each.weight == weight)
+                    && others.stream().anyMatch(each -> each.lane.equals(lane));
+        }
     }
 
     /** What one consumer has. */
@@ -78,7 +90,7 @@ final class MigrationOracle {
             this.view = view;
         }
 
-        /** Takes the healthy and enabled instances, as IP*WEIGHT*LANE with commas. */
+        /** Takes the enabled instances, as IP*WEIGHT*LANE*HEALTHY with commas. */
         void onList(String server, String text) {
             synchronized (MigrationOracle.this) {
                 Multiset<String> next =
@@ -90,11 +102,17 @@ final class MigrationOracle {
                         + Multisets.difference(next, entries));
                 entries = next;
                 list.clear();
-                next.stream()
-                        .map(each -> each.split("[*]", -1))
-                        .forEach(each -> list.put(each[0], new Values(Double.parseDouble(each[1]), each[2])));
+                Set<String> unhealthy = new HashSet<>();
+                for (String entry : next) {
+                    String[] parts = entry.split("[*]", -1);
+                    if (Boolean.parseBoolean(parts[3])) {
+                        list.put(parts[0], new Values(Double.parseDouble(parts[1]), parts[2]));
+                    } else {
+                        unhealthy.add(parts[0]);
+                    }
+                }
                 list.values().removeIf(values -> values.weight() == 0);
-                judge(nacosServers.contains(server));
+                judge(nacosServers.contains(server), unhealthy);
             }
         }
 
@@ -110,13 +128,14 @@ final class MigrationOracle {
             }
         }
 
-        private void judge(boolean isFromNacos) {
+        private void judge(boolean isFromNacos, Set<String> unhealthy) {
             Set<String> ips = new HashSet<>(list.keySet());
             for (Provider provider : wanted.keySet()) {
-                if (isFromNacos
-                        && provider.state == Provider.State.LISTED
-                        && !ips.contains(provider.ip)
-                        && uses(Allowance.NACOS_FORGETS_INSTANCES, provider)) {
+                boolean isMissing = provider.state == Provider.State.LISTED && !ips.contains(provider.ip);
+                if (isMissing
+                        && ((isFromNacos && uses(Allowance.NACOS_FORGETS_INSTANCES, provider))
+                                || (unhealthy.contains(provider.ip)
+                                        && uses(Allowance.NACOS_MISSES_HEARTBEATS, provider)))) {
                     ips.add(provider.ip);
                 }
                 judgeValues(provider);
@@ -125,16 +144,19 @@ final class MigrationOracle {
         }
 
         private void judgeValues(Provider provider) {
-            Set<Values> wrong = new HashSet<>(list.get(provider.ip));
-            wrong.remove(wanted.get(provider));
-            wrong.removeAll(former.get(provider));
+            Set<Values> right = new HashSet<>(former.get(provider));
+            right.add(Objects.requireNonNull(wanted.get(provider)));
+            List<Values> wrong = list.get(provider.ip).stream()
+                    .filter(each -> !each.isMadeOf(right))
+                    .toList();
             if (wrong.isEmpty() || !isLive(provider)) {
                 Stopwatch gap = withoutOverride.remove(provider);
                 Duration limit = view.kind == ClientKind.NACOS_1 ? MOMENT.plus(HTTP_CACHE) : MOMENT;
                 if (gap != null && gap.elapsed().compareTo(limit) > 0) {
                     oracle.report(view + " lacked the override of " + provider + " for " + gap);
                 }
-            } else if (wrong.equals(Set.of(Values.REGISTERED)) && uses(Allowance.VALUES_FOLLOW_A_MOVE, provider)) {
+            } else if (wrong.stream().allMatch(each -> each.isMadeOf(Sets.union(right, Set.of(Values.REGISTERED))))
+                    && uses(Allowance.VALUES_FOLLOW_A_MOVE, provider)) {
                 withoutOverride.putIfAbsent(provider, Stopwatch.createStarted());
             } else {
                 oracle.report(view + " has " + provider + " with " + wrong + " instead of " + wanted.get(provider));
@@ -142,10 +164,10 @@ final class MigrationOracle {
         }
 
         private boolean uses(Allowance allowance, Provider provider) {
-            if (allowances.contains(allowance)) {
+            if (allowances.containsEntry(allowance, provider)) {
                 log("allowed: " + allowance + " for " + provider);
             }
-            return allowances.contains(allowance);
+            return allowances.containsEntry(allowance, provider);
         }
 
         private void log(String text) {
@@ -179,7 +201,11 @@ final class MigrationOracle {
     }
 
     synchronized void allow(Allowance allowance) {
-        allowances.add(allowance);
+        allow(allowance, wanted.keySet());
+    }
+
+    synchronized void allow(Allowance allowance, Set<Provider> providers) {
+        allowances.putAll(allowance, providers);
     }
 
     /** What is not right yet, without any allowance. */

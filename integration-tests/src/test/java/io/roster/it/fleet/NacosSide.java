@@ -25,12 +25,13 @@ final class NacosSide implements Side {
     private final List<NacosServer> servers = new ArrayList<>();
 
     /** Starts nothing yet. */
-    NacosSide(NacosDownload download, Path folder, int size, List<String> database) throws IOException {
+    NacosSide(NacosDownload download, Path folder, MigrationSetup setup, List<String> database) throws IOException {
         List<String> options = new ArrayList<>(database);
-        options.add("-Dnacos.standalone=" + (size == 1));
+        options.add("-Dnacos.standalone=" + (setup.size() == 1));
         options.add("-Dnacos.core.member.lookup.type=file");
-        options.add("-Dnacos.naming.clean.expired-metadata.expired-time=" + EXPIRY.toMillis());
-        for (int i = 0; i < size; i++) {
+        options.add("-Dnacos.naming.clean.expired-metadata.expired-time="
+                + (setup.expiresOverrides() ? EXPIRY : Duration.ofDays(1)).toMillis());
+        for (int i = 0; i < setup.size(); i++) {
             servers.add(new NacosServer(download, folder.resolve("nacos-" + i), "127.0.0." + (9 + i), options));
         }
     }

@@ -198,7 +198,7 @@ public final class NacosServer implements AutoCloseable {
                                 .formatted(ip, NAMESPACE, service, port, weight)));
     }
 
-    /** Saves the values of an ephemeral instance, as the console does. */
+    /** Replaces the whole override of an ephemeral instance, as a deployment script does. */
     public void override(
             String service, HostAndPort instance, boolean isEnabled, double weight, Map<String, String> metadata)
             throws IOException, InterruptedException {
