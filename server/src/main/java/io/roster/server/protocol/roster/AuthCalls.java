@@ -31,9 +31,14 @@ final class AuthCalls {
             if (logins == null) {
                 return CompletableFuture.completedFuture(LoginResponse.getDefaultInstance());
             }
-            // An SDK whose login fails never gets as far as a registration.
+            // An SDK whose login fails never gets as far as a registration. A success may be an operator's on the same
+            // host.
             return logins.login(request.getUser(), request.getPassword(), Text.host(caller.from()))
-                    .whenComplete((login, failure) -> access.rejected().onResult(caller, null, failure))
+                    .whenComplete((login, failure) -> {
+                        if (failure != null) {
+                            access.rejected().onResult(caller, null, failure);
+                        }
+                    })
                     .thenApply(AuthCalls::loggedIn);
         });
         methods.later(

@@ -4,8 +4,10 @@ package io.roster.server.scenario.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ExplainRequest;
 import io.roster.proto.v1.ListProblemsRequest;
+import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.OverviewGrpc;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
@@ -42,6 +44,7 @@ class RejectedRegistrationsTest extends Sites {
     void writeFiles() throws IOException {
         Path users = new UsersText()
                 .token(operator, "operator", "operate *")
+                .user("admin", "operate *")
                 .token(team, "team", "operate public")
                 .token(writer, "writer", "write *")
                 .token(reader, "reader", "read *", "write other")
@@ -68,6 +71,12 @@ class RejectedRegistrationsTest extends Sites {
         rejectRepeatedly(client, site, writer, "orders", 16_385);
         rejectRepeatedly(client, site, ApiToken.random(), "orders", 1);
 
+        // A command that logs in on the same host must not hide the client.
+        AuthGrpc.newBlockingStub(site.operator().getChannel())
+                .login(LoginRequest.newBuilder()
+                        .setUser("admin")
+                        .setPassword("secret")
+                        .build());
         assertThat(shown(site)).containsExactly("limit writer orders", "permission reader stock", "credentials  ");
         assertThat(site.roster("status", tokenFile))
                 .contains("writer at 127.0.0.1 cannot register in", "(rejected 3 times)", "--max-metadata-length");
