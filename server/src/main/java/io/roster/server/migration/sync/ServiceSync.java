@@ -321,6 +321,10 @@ public final class ServiceSync extends SyncItem {
                 || (there != null && (created.contains(key) || staleOverrides.hides(there, view.data())))) {
             return Verdict.PROVEN;
         }
+        if (there != null && !there.isEnabled() && digest(there.withEnabled(true)) == difference.ours()) {
+            // Holding it would leave the instance in traffic, and no value is lost.
+            return Verdict.PROVEN;
+        }
         Verdict verdict = judge(difference);
         if (verdict != Verdict.PROVEN) {
             return verdict;

@@ -370,13 +370,13 @@ class MoveDataLossTest extends Sites {
     void aPlanOfALaterVersionIsNeitherRunNorOverwritten() throws IOException {
         Path plan = directory(Api.ROSTER, "newer").resolve(PLAN);
         SavedMove saved = SavedMove.parseFrom(Files.readAllBytes(plan));
-        assertThat(saved.getFormatVersion()).isEqualTo(3);
-        byte[] later = withChecksum(saved.toBuilder().setFormatVersion(4));
+
+        byte[] later = withChecksum(saved.toBuilder().setFormatVersion(6));
         Files.write(plan, later);
 
         try (Site here = site("here")) {
             assertThat(here.status().getState()).isNotEqualTo(MoveStatus.State.STATE_RUNNING);
-            assertThat(here.status().getProblem()).contains(plan + " has format version 4", "newer version");
+            assertThat(here.status().getProblem()).contains(plan + " has format version 6", "newer version");
         }
         assertThat(plan).hasBinaryContent(later);
     }

@@ -194,6 +194,23 @@ class MoveOverridesTest extends Sites {
     }
 
     @Test
+    void anInstanceThatIsDisabledAgainDuringARestartIsNotHeld() throws IOException {
+        Site there = site("there");
+        there.register("db", persistent(1).setEnabled(false));
+        try (Site first = site("here")) {
+            first.mirror(Api.NACOS_2.at(there.port()));
+            there.register("db", persistent(1));
+            first.awaitPorts("db", 1);
+        }
+        there.register("db", persistent(1).setEnabled(false));
+
+        Site here = site("here");
+        here.awaitEqual();
+
+        assertThat(here.ports("db")).isEmpty();
+    }
+
+    @Test
     void aDrainSaysThatItDoesNotWaitForTheSource() throws IOException {
         Site there = site("there");
         Site here = site("here");
