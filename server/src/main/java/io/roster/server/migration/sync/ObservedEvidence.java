@@ -49,8 +49,13 @@ final class ObservedEvidence implements ChangeEvidence {
 
     /** The source has shown the value that this side has. */
     void onEqual(String id, long digest) {
-        seen.put(id, new Seen(period, digest));
+        onSeen(id, digest);
         firstReadMs.keySet().removeIf(each -> each.id().equals(id));
+    }
+
+    /** Takes a value for the last one that the source had. */
+    void onSeen(String id, long digest) {
+        seen.put(id, new Seen(period, digest));
     }
 
     /** Forgets the values that a complete comparison has left out. */

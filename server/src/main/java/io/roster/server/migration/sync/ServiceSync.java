@@ -30,6 +30,7 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ public final class ServiceSync extends SyncItem {
 
     /** The instances that the migration has just created in the source, where an earlier override may still apply. */
     private final Set<InstanceKey> created = new HashSet<>();
+
+    /** The instances as they were registered here when both sides last agreed. */
+    private final Map<InstanceKey, Instance> agreedOn = new HashMap<>();
 
     /** Whether the running comparison has looked for data loss in the source. */
     private boolean hasProbed;
@@ -131,6 +135,7 @@ public final class ServiceSync extends SyncItem {
                     isJustConnected && synchronizer.connection().hasFailed();
             displaced.removeIf(key -> !view.data().instances().containsKey(key)
                     || (theirs.containsKey(key) && sameAddress(view, key).allMatch(theirs::containsKey)));
+            agreedOn.keySet().retainAll(view.data().instances().keySet());
             created.removeIf(key -> isReconnected
                     || !view.data().instances().containsKey(key)
                     || digest(view.data().effective(key)) == digest(theirs.get(key)));
@@ -273,6 +278,15 @@ public final class ServiceSync extends SyncItem {
             boolean hasService)
             throws IOException {
         Instance there = theirs.get(key);
+        Instance registered = view.data().instances().get(key);
+        if (registered != null && digest(there) == digest(view.data().effective(key))) {
+            agreedOn.put(key, registered);
+        }
+        // A drain or an override must not bring back an instance that was deregistered just after it.
+        boolean isDeregistered = there == null
+                && registered != null
+                && registered.equals(agreedOn.get(key))
+                && view.data().overrides().containsKey(key);
         return merge(
                         ValueKind.INSTANCE,
                         view,
@@ -280,11 +294,13 @@ public final class ServiceSync extends SyncItem {
                         name(key),
                         view.data().effective(key),
                         there)
+                .yieldingIf(isDeregistered)
                 .judgedBy(difference -> judgeInstance(source, view, key, there, hasService, difference))
                 .run(
                         value -> {
                             if (value != null) {
                                 registerHere(value, view);
+                                agreedOn.put(key, value);
                             } else {
                                 localServices.copy(new DurableCommand.DeregisterPersistentInstances(
                                         service, List.of(key), InstanceMatch.KEY));
@@ -301,6 +317,7 @@ public final class ServiceSync extends SyncItem {
                                 sameAddress(view, key).forEach(displaced::add);
                                 source.writer().register(service, value);
                                 created.add(key);
+                                agreedOn.remove(key);
                                 agreeOnHealth(value);
                             } else {
                                 // Its health needs a change of its own.

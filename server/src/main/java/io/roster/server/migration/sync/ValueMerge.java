@@ -42,6 +42,7 @@ public final class ValueMerge<V> {
     private final List<Sentence> differences = new ArrayList<>();
     private boolean winsConflict;
     private boolean mayCreate;
+    private boolean yields;
     private ChangeEvidence evidence;
     private boolean isEarlier;
     private boolean isHeld;
@@ -93,6 +94,15 @@ public final class ValueMerge<V> {
         return this;
     }
 
+    /** Lets the source's change win over the pending one, which then counts as delivered. */
+    ValueMerge<V> yieldingIf(boolean condition) {
+        yields = condition;
+        if (yields && item.observations.isWatched(id)) {
+            item.observations.onSeen(id, kind.digest(here));
+        }
+        return this;
+    }
+
     /** Replaces the item's {@link ObservedEvidence} as the evidence. */
     ValueMerge<V> judgedBy(ChangeEvidence other) {
         evidence = other;
@@ -126,7 +136,7 @@ public final class ValueMerge<V> {
             case WRITE_THERE, CONFLICT -> {
                 if (theirs == SyncedDigests.ABSENT && mayCreate) {
                     send(here, toThere);
-                } else if (change == null || (step == SyncedDigests.Step.CONFLICT && !winsConflict)) {
+                } else if (change == null || yields || (step == SyncedDigests.Step.CONFLICT && !winsConflict)) {
                     takeIfProven(toHere, toThere);
                 } else {
                     deliver(change, toHere, toThere);

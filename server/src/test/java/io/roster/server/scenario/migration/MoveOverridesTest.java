@@ -12,11 +12,13 @@ import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.proto.v1.UndrainRequest;
 import io.roster.server.fixture.TcpProxy;
+import io.roster.server.fixture.migration.SourceProxy;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
 import io.roster.server.fixture.server.Sites;
@@ -25,6 +27,7 @@ import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -208,6 +211,31 @@ class MoveOverridesTest extends Sites {
         here.awaitEqual();
 
         assertThat(here.ports("db")).isEmpty();
+    }
+
+    @Test
+    void aDrainDoesNotBringBackAnInstanceThatIsDeregisteredJustAfterIt() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        SourceProxy way = opened(new SourceProxy(there.port()));
+        there.register("db", persistent(1));
+        there.register("db", persistent(2));
+        here.mirror(way.address());
+        AtomicBoolean isPresent = new AtomicBoolean(true);
+        way.rewrite(request -> {
+            if (request.contains("/catalog/service?") && !there.ports("db").contains(1) && isPresent.getAndSet(false)) {
+                there.deregister("db", 1, false);
+            }
+            return request;
+        });
+
+        here.roster("drain", "db", "127.0.0.9:1");
+
+        ListClaimsRequest all =
+                ListClaimsRequest.newBuilder().setService(Site.service("db")).build();
+        eventually(() ->
+                assertThat(here.operator().listClaims(all).getClaimsCount()).isEqualTo(1));
+        assertThat(there.operator().listClaims(all).getClaimsCount()).isEqualTo(1);
     }
 
     @Test
