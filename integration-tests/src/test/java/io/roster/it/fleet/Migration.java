@@ -36,6 +36,9 @@ final class Migration implements AutoCloseable {
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
+    /** Until a Nacos cluster has given a started server its HTTP clients back, it can lose their registrations. */
+    private static final Duration REASSIGNMENT = Duration.ofSeconds(10);
+
     final NacosSide nacos;
     final RosterSide roster;
     final MigratingClients clients;
@@ -198,6 +201,9 @@ final class Migration implements AutoCloseable {
                     attempt(() -> other(side).publish(++content));
                 }
                 side.start(server);
+                if (side.equals(nacos) && side.addresses().size() > 1) {
+                    Uninterruptibles.sleepUninterruptibly(REASSIGNMENT);
+                }
                 log("started");
             });
         }
