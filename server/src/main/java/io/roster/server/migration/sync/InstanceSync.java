@@ -236,7 +236,8 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         if (synchronizer.syncsOverrides()
                 && (connection == null || connection.reader().keepsOverrides())) {
             claims.stream()
-                    .filter(claim -> claim.isNewest() && claim.override() != null)
+                    .filter(claim -> claim.isNewest()
+                            && (claim.override() != null || !claim.drains().isEmpty()))
                     .forEach(claim -> ours.computeIfPresent(
                             claim.effective().key(), (key, effective) -> overrides.forReplicaThere(claim)));
         }

@@ -103,11 +103,16 @@ final class OverrideSync {
 
     /** The same for an instance of this side: without its copies, so that the source shows whether they still hold. */
     Instance forReplicaThere(ClaimView claim) {
+        Instance registered = claim.registration().instance();
+        boolean isDown = !claim.health().isHealthy();
+        if (claim.registration().isLeased() && synchronizer.bridgedUntilMs(registered.key()) != 0) {
+            // Its client may take the replica's place at any moment, so a new value must not cause a registration.
+            return InstanceFacts.effective(registered, isDown, null, List.of());
+        }
 
         AttributedOverride stored = localServices.override(service, localServices.storedKey(claim.registration()));
         InstanceOverride own = OverrideFields.override(stored.withoutCopies());
-        return InstanceFacts.effective(
-                claim.registration().instance(), !claim.health().isHealthy(), own, claim.drains());
+        return InstanceFacts.effective(registered, isDown, own, claim.drains());
     }
 
     /** Copies the values of the instances whose clients have just come here. It does not need the source. */

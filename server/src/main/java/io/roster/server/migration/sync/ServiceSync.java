@@ -285,7 +285,7 @@ public final class ServiceSync extends SyncItem {
         // A drain or an override must not bring back an instance that was deregistered just after it.
         boolean isDeregistered = there == null
                 && registered != null
-                && registered.equals(agreedOn.get(key))
+                && Objects.equals(registered, agreedOn.get(key))
                 && view.data().overrides().containsKey(key);
         return merge(
                         ValueKind.INSTANCE,

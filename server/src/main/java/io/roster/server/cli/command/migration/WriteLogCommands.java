@@ -91,8 +91,8 @@ public final class WriteLogCommands {
             }
             print(all.addAllGaps(gaps), table, out);
             if (!isJson() && all.getWritesCount() == 0) {
-                invocation.progress("No write was found"
-                        + (request.getSinceMs() == 0 ? "." : " since " + Table.time(request.getSinceMs()) + '.'));
+                invocation.progress(
+                        request.getSinceMs() == 0 ? "No write was found." : "No write was found in that period.");
             }
             if (!isJson() && !id.isEmpty() && all.getWrites(0).hasReplaced()) {
                 out.println("Replaced: " + json(all.getWrites(0).getReplaced(), false));
