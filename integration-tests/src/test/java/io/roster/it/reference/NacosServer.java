@@ -224,7 +224,8 @@ public final class NacosServer implements AutoCloseable {
                 .valueStream()
                 .collect(Collectors.toMap(
                         each -> each.path("ip").asText(),
-                        each -> each.path("weight").asDouble()));
+                        each -> each.path("weight").asDouble(),
+                        (first, doubled) -> first));
     }
 
     /** The requests in the access log that may change something. */

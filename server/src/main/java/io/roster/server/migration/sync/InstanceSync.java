@@ -243,9 +243,25 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         }
         WantedReplicas copies = wanted(claims);
         copies.update(ours, theirs, synchronizer::bridgedUntilMs, synchronizer.nowMs());
+        if (synchronizer.syncsOverrides()
+                && connection != null
+                && !connection.reader().isStandalone()) {
+            copies.keepBesideStale(connected(claims), synchronizer.nowMs());
+        }
         countHere = copies.countHere();
         countThere = copies.countThere();
         return copies;
+    }
+
+    /** The instances of the Nacos clients that are connected here. A replica cannot replace their gRPC registrations. */
+    private static Set<InstanceKey> connected(List<ClaimView> claims) {
+        return claims.stream()
+                .map(ClaimView::registration)
+                .filter(each -> each.client().info().protocol().equals("nacos")
+                        && !each.isAbandoned()
+                        && !each.isAwaitingReturn())
+                .map(each -> each.instance().key())
+                .collect(Collectors.toSet());
     }
 
     private Map<InstanceKey, Instance> marked(Map<InstanceKey, Instance> instances, String origin) {

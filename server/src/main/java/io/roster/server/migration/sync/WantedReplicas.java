@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.roster.server.core.model.Instance;
@@ -9,6 +10,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.migration.local.LocalServices;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ public final class WantedReplicas {
     /** The slowest client registers again after 30 s. */
     public static final long RETURN_MS = 40_000;
 
+    /** A Nacos cluster lists the gRPC clients of a stopped server for another three minutes. */
+    static final long STALE_MS = 240_000;
+
     /** The instances that are registered there, as far as is known. */
     private Map<InstanceKey, Instance> theirs;
 
@@ -36,6 +41,10 @@ public final class WantedReplicas {
     /** When instances were registered here that are still there, too. There they will end, or become unhealthy first. */
     private final Map<InstanceKey, Long> arrivalsMs = new HashMap<>();
 
+    /** Since when the source has also listed an instance whose client is connected here. */
+    private final Map<InstanceKey, Long> staleSinceMs = new HashMap<>();
+
+    private Set<InstanceKey> stale = Set.of();
     private boolean isFirst = true;
 
     private final Map<InstanceKey, Bridge> bridges = new HashMap<>();
@@ -100,6 +109,18 @@ public final class WantedReplicas {
         bridges.replaceAll((key, bridge) -> next(key, bridge, bridgedUntilMs.applyAsLong(key), nowMs));
     }
 
+    /**
+     * Keeps the replicas of connected instances while the source may list only what is left of their earlier
+     * connections. That ends without warning. Called after {@link #update}.
+     */
+    void keepBesideStale(Set<InstanceKey> connectedHere, long nowMs) {
+        Set<InstanceKey> doubled = Sets.intersection(connectedHere, theirs.keySet());
+        staleSinceMs.keySet().retainAll(doubled);
+        doubled.forEach(key -> staleSinceMs.putIfAbsent(key, nowMs));
+        stale = Set.copyOf(Maps.filterValues(staleSinceMs, sinceMs -> nowMs - sinceMs < STALE_MS)
+                .keySet());
+    }
+
     private Bridge next(InstanceKey key, Bridge bridge, long untilMs, long nowMs) {
         Instance atHome = (bridge.wasHere() ? ours : theirs).get(key);
         long leftMs = atHome == null && bridge.isLeft() ? bridge.leftMs() : nowMs;
@@ -123,7 +144,9 @@ public final class WantedReplicas {
     Map<InstanceKey, Instance> there() {
         return LocalServices.byKey(Stream.concat(
                 ours.values().stream()
-                        .filter(each -> !theirs.containsKey(each.key()) || arrivalsMs.containsKey(each.key())),
+                        .filter(each -> !theirs.containsKey(each.key())
+                                || arrivalsMs.containsKey(each.key())
+                                || stale.contains(each.key())),
                 bridged()));
     }
 

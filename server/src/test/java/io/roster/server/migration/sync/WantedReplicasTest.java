@@ -92,6 +92,18 @@ class WantedReplicasTest {
     }
 
     @Test
+    void aReplicaOutlastsTheStaleRegistrationThatAClusterStillLists() {
+        after(0, WITH, WITH);
+        copies.keepBesideStale(WITH.keySet(), nowMs);
+
+        copies.keepBesideStale(WITH.keySet(), nowMs + 185_000);
+        assertThat(copies.there()).isEqualTo(WITH);
+
+        copies.keepBesideStale(WITH.keySet(), nowMs + WantedReplicas.STALE_MS);
+        assertThat(copies.there()).isEmpty();
+    }
+
+    @Test
     void aProgramThatRegistersOnBothSidesGetsNoLastingCopyThere() {
         assertThat(after(0, WITH, WITH)).isEqualTo("here");
         after(1, WITHOUT, WITH);
