@@ -16,6 +16,7 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
@@ -229,7 +230,13 @@ public final class MigrationRunner implements AutoCloseable {
     private void handOver(Registration claim, Source source) {
         try {
             localServices.execute(new EphemeralCommand.DeregisterAll(claim.service(), claim.client()));
-            source.writer().register(claim.service(), claim.instance());
+            // The client may have registered newer values there itself.
+            boolean isRegistered = Stream.ofNullable(source.reader().details(claim.service()))
+                    .flatMap(details -> details.instances().stream())
+                    .anyMatch(each -> each.key().equals(claim.instance().key()) && !MigrationMarks.isCopy(each));
+            if (!isRegistered) {
+                source.writer().register(claim.service(), claim.instance());
+            }
         } catch (IOException | RegistryException failure) {
             log.warn(
                     "{} of {} cannot be handed over to the source registry: {}",
