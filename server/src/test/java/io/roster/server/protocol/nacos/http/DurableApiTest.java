@@ -240,10 +240,10 @@ class DurableApiTest {
     void theMetadataOfOverridesCannotGrowOverTheLimit() {
         server.post("/v1/ns/instance" + INSTANCE);
         String edit = "/v1/ns/instance/metadata/batch?serviceName=db&consistencyType=persist&metadata=";
-        assertThat(server.put(edit + "%7B%22a%22%3A%22" + "x".repeat(900) + "%22%7D")
+        assertThat(server.put(edit + "%7B%22a%22%3A%22" + "x".repeat(9_000) + "%22%7D")
                         .status())
                 .isEqualTo(200);
-        assertThat(server.put(edit + "%7B%22b%22%3A%22" + "x".repeat(900) + "%22%7D")
+        assertThat(server.put(edit + "%7B%22b%22%3A%22" + "x".repeat(9_000) + "%22%7D")
                         .status())
                 .isEqualTo(400);
         assertThat(server.hosts("db").get(0).get("metadata")).hasSize(1);
