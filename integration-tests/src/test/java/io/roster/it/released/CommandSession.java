@@ -105,13 +105,9 @@ final class CommandSession implements AutoCloseable {
     }
 
     private void startApplication(ApiToken token) throws Exception {
-        RosterClient shop = RosterClient.builder()
-                .servers("127.0.0.1:" + (port + 1_000))
-                .app("shop")
-                .token(token.secret())
-                .timeout(Timeouts.EVENT)
-                .build();
-        closers.add(shop::close);
+        // A migration counts only the clients of its namespaces.
+        connect(token, "legacy").subscribe("ledger", event -> {});
+        RosterClient shop = connect(token, "public");
         shop.registerInstance(
                 "orders",
                 Instance.builder("127.0.0.11", 8080).metadata("zone", "a").build());
@@ -124,6 +120,18 @@ final class CommandSession implements AutoCloseable {
         shop.configs().subscribe("shop.yaml", config -> {});
         awaitField("config listeners shop.yaml --json", "listeners[].current");
         awaitField("addresses --json", "addresses[].unreachable");
+    }
+
+    private RosterClient connect(ApiToken token, String namespace) {
+        RosterClient client = RosterClient.builder()
+                .servers("127.0.0.1:" + (port + 1_000))
+                .namespace(namespace)
+                .app("shop")
+                .token(token.secret())
+                .timeout(Timeouts.EVENT)
+                .build();
+        closers.add(client::close);
+        return client;
     }
 
     private void awaitField(String line, String field) {
