@@ -124,8 +124,8 @@ final class OverrideEdits {
     }
 
     /**
-     * Entries that this side has set or copied before, and those that hide a new registration here. If an operator has
-     * removed a copied override, also the registered entries that Nacos's console has saved in it.
+     * Returns the keys that this side no longer overrides, and those that hide a new registration here. If an operator
+     * has removed a copied override, it also returns the registered keys that Nacos's console has saved in it.
      */
     private Set<String> metadataToRemove() {
         boolean isReset = !sides.hasOriginalThere()

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out which values of one ephemeral instance were set in the source. Used by one thread at a time.
  *
  * <p>Nacos shows only the effect of an override. On a replica, that is whatever differs from its registration. On an
- * original it cannot be known, so values are copied on suspicion: those that stop traffic, and all of them just before
+ * original it cannot be known, so values are copied as a precaution: those that stop traffic, and all of them just before
  * a redirect. The replica shows the truth after the move. Fields with the {@link OverrideMark} are never copied.
  *
  * <p>A value that was set here gives way only to a later change that was seen in the source and cannot be an expiry.
