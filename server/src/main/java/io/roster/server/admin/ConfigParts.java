@@ -136,8 +136,7 @@ public final class ConfigParts {
         rolloutChecks = new RolloutChecks(
                 store, secretChecks, observer, prometheus, registry, members, access.audit(), state, workers);
         starting = new StartingClients(store, rolloutChecks, clock);
-        rollouts =
-                new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks, clock);
+        rollouts = new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks);
 
         // The calls of the API.
         calls = List.of(

@@ -18,7 +18,7 @@ final class ChosenClients extends AbstractList<Place> {
         this.places = List.copyOf(places);
         this.exclusions = Set.copyOf(exclusions);
         for (Place place : places) {
-            if (place.isHeld() && !excludes(place.client())) {
+            if (place.isHeld() && !excludes(place.client(), place.application())) {
                 clients.add(place.client());
             }
         }
@@ -28,9 +28,10 @@ final class ChosenClients extends AbstractList<Place> {
         return clients.contains(client);
     }
 
-    boolean excludes(ListenerIdentity client) {
+    boolean excludes(ListenerIdentity client, String application) {
         return !exclusions.isEmpty()
                 && (exclusions.contains(new Rollout.Exclusion(Rollout.Exclusion.Kind.USER, client.user()))
+                        || exclusions.contains(new Rollout.Exclusion(Rollout.Exclusion.Kind.APP, application))
                         || exclusions.contains(new Rollout.Exclusion(Rollout.Exclusion.Kind.CLIENT, client.id())));
     }
 

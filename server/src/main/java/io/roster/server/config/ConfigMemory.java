@@ -97,8 +97,16 @@ final class ConfigMemory {
         for (Place place : progress.places()) {
             bytes += of(place);
         }
+        for (Participant each : progress.participants()) {
+            bytes += CLIENT
+                    + of(each.application().name())
+                    + of(each.application().user());
+        }
         for (Rollout.Failure failure : progress.failures()) {
-            bytes += of(failure.client()) + of(failure.application()) + of(failure.detail());
+            bytes += of(failure.client())
+                    + of(failure.application())
+                    + of(failure.detail())
+                    + CHARACTER * failure.instance().length();
         }
         for (Rollout.Exclusion exclusion : progress.exclusions()) {
             bytes += of(exclusion.value());
@@ -107,7 +115,9 @@ final class ConfigMemory {
     }
 
     static long of(Place place) {
-        long bytes = of(place.client()) + of(place.application());
+        long bytes = of(place.client())
+                + of(place.application())
+                + CHARACTER * place.instance().length();
         for (String each : Iterables.concat(place.services(), place.sessions())) {
             bytes += of(each);
         }

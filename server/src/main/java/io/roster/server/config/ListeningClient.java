@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param gray the gray version that it should have; empty for the one of all clients
  * @param isCurrent whether it has received the version that it should have
  * @param isAbsent whether it is between two long polls, or two watches
+ * @param isWithoutSecrets whether it gets sealed values as ciphertext
  */
 public record ListeningClient(
         ConfigClient client,
@@ -25,7 +26,8 @@ public record ListeningClient(
         String md5,
         String gray,
         boolean isCurrent,
-        boolean isAbsent) {
+        boolean isAbsent,
+        boolean isWithoutSecrets) {
 
     /**
      * A client that has sent the MD5 of its content.
@@ -41,7 +43,7 @@ public record ListeningClient(
             boolean isAbsent) {
         boolean isCurrent = wanted.md5().equals(md5);
         Delivery delivery = Delivery.unreported(isCurrent ? wanted.revision() : revision(wanted.entry(), md5));
-        return new ListeningClient(client, port, session, delivery, md5, wanted.gray(), isCurrent, isAbsent);
+        return new ListeningClient(client, port, session, delivery, md5, wanted.gray(), isCurrent, isAbsent, false);
     }
 
     /** The newest revision with this content; 0 if none is known. */
@@ -66,7 +68,11 @@ public record ListeningClient(
     }
 
     public ListeningClient absent() {
-        return new ListeningClient(client, port, session, delivery, md5, gray, isCurrent, true);
+        return new ListeningClient(client, port, session, delivery, md5, gray, isCurrent, true, isWithoutSecrets);
+    }
+
+    public ListeningClient withSecrets(boolean areDecrypted) {
+        return new ListeningClient(client, port, session, delivery, md5, gray, isCurrent, isAbsent, !areDecrypted);
     }
 
     public ClientHosts hosts() {

@@ -11,6 +11,7 @@ import java.util.Set;
  *
  * @param size how many clients have this identity
  * @param application the name that it is judged under
+ * @param instance the {@code ip:port} of its first instance, which names it; empty if it has had none
  * @param services where it has had healthy instances; while it starts, those of the client that it replaces
  * @param sessions the IDs of its connections or its process; empty until a starting client listens
  * @param chosenMs when the client got the place: rising clock
@@ -19,6 +20,7 @@ public record Place(
         ListenerIdentity client,
         int size,
         String application,
+        String instance,
         List<String> services,
         List<String> sessions,
         long chosenMs,
@@ -78,10 +80,14 @@ public record Place(
     }
 
     public Place with(Presence next) {
-        return new Place(client, size, application, services, sessions, chosenMs, next, marks);
+        return new Place(client, size, application, instance, services, sessions, chosenMs, next, marks);
+    }
+
+    Place withInstance(String next) {
+        return new Place(client, size, application, next, services, sessions, chosenMs, presence, marks);
     }
 
     private Place withMarks(Set<Mark> next) {
-        return new Place(client, size, application, services, sessions, chosenMs, presence, next);
+        return new Place(client, size, application, instance, services, sessions, chosenMs, presence, next);
     }
 }

@@ -39,20 +39,22 @@ public record Rollout(
      *
      * @param failIf a PromQL query; empty if there is none
      * @param deadlineMs for each step; 0 for the default
+     * @param requiresStart whether values that need a restart must be tested by a client that starts with them
      */
-    public record Criteria(String failIf, long deadlineMs) {
+    public record Criteria(String failIf, long deadlineMs, boolean requiresStart) {
 
-        public static final Criteria DEFAULT = new Criteria("", 0);
+        public static final Criteria DEFAULT = new Criteria("", 0, false);
     }
 
     /**
      * The part of a rollout that changes while it runs.
      *
      * @param step the index of the present step
-     * @param quota how many clients it may reach; 0 until that is fixed
+     * @param quota the most clients that it has had at a time; 0 until it has chosen one
      * @param stepMs how long the step has run since then, without pauses; up to a minute behind
      * @param stops how many chosen clients have stopped in order, in all steps
      * @param places the chosen clients; empty after the end
+     * @param participants the applications; empty before the first client is chosen, and as release 0.5 stores it
      * @param pause who paused it and why; null unless an operator did
      */
     public record Progress(
@@ -61,14 +63,16 @@ public record Rollout(
             long stepMs,
             int stops,
             List<Place> places,
+            List<Participant> participants,
             List<Failure> failures,
             List<Exclusion> exclusions,
             @Nullable ConfigChange pause) {
 
-        public static final Progress NONE = new Progress(0, 0, 0, 0, List.of(), List.of(), List.of(), null);
+        public static final Progress NONE = new Progress(0, 0, 0, 0, List.of(), List.of(), List.of(), List.of(), null);
 
         public Progress {
             exclusions = List.copyOf(exclusions);
+            participants = List.copyOf(participants);
             places = new ChosenClients(places, exclusions);
             // They are stored in this order.
             failures = failures.stream()
@@ -82,7 +86,12 @@ public record Rollout(
         }
 
         public boolean excludes(ListenerIdentity client) {
-            return chosen().excludes(client);
+            return excludes(client, client.app());
+        }
+
+        /** @param application the name that the client is judged under */
+        public boolean excludes(ListenerIdentity client, String application) {
+            return chosen().excludes(client, application);
         }
 
         ChosenClients chosen() {
@@ -91,36 +100,70 @@ public record Rollout(
 
         public Progress withStep(int index, int itsQuota) {
             return new Progress(
-                    index, itsQuota, index == step ? stepMs : 0, stops, places, failures, exclusions, pause);
+                    index,
+                    itsQuota,
+                    index == step ? stepMs : 0,
+                    stops,
+                    places,
+                    participants,
+                    failures,
+                    exclusions,
+                    pause);
         }
 
         public Progress withStepMs(long next) {
-            return new Progress(step, quota, next, stops, places, failures, exclusions, pause);
+            return new Progress(step, quota, next, stops, places, participants, failures, exclusions, pause);
         }
 
         public Progress withStops(int next) {
-            return new Progress(step, quota, stepMs, next, places, failures, exclusions, pause);
+            return new Progress(step, quota, stepMs, next, places, participants, failures, exclusions, pause);
         }
 
         public Progress withPlaces(List<Place> next) {
-            return new Progress(step, quota, stepMs, stops, next, failures, exclusions, pause);
+            return new Progress(step, quota, stepMs, stops, next, participants, failures, exclusions, pause);
+        }
+
+        public Progress withParticipants(List<Participant> next) {
+            return new Progress(step, quota, stepMs, stops, places, next, failures, exclusions, pause);
         }
 
         public Progress withFailures(List<Failure> next) {
-            return new Progress(step, quota, stepMs, stops, places, next, exclusions, pause);
+            return new Progress(step, quota, stepMs, stops, places, participants, next, exclusions, pause);
         }
 
         public Progress withExclusions(List<Exclusion> next) {
-            return new Progress(step, quota, stepMs, stops, places, failures, next, pause);
+            return new Progress(step, quota, stepMs, stops, places, participants, failures, next, pause);
         }
 
         public Progress withPause(@Nullable ConfigChange next) {
-            return new Progress(step, quota, stepMs, stops, places, failures, exclusions, next);
+            return new Progress(step, quota, stepMs, stops, places, participants, failures, exclusions, next);
+        }
+
+        /** Omits what members of release 0.5 cannot store. */
+        public Progress forOlderMembers() {
+            return withParticipants(List.of())
+                    .withPlaces(
+                            places.stream().map(each -> each.withInstance("")).toList())
+                    .withFailures(failures.stream()
+                            .map(each -> new Failure(each.client(), each.application(), "", each.kind(), each.detail()))
+                            .toList());
+        }
+
+        private Progress ended() {
+            return withPlaces(List.of())
+                    .withParticipants(participants.stream()
+                            .filter(Participant::isRemarkable)
+                            .toList());
         }
     }
 
-    /** What happened to a chosen client. */
-    public record Failure(ListenerIdentity client, String application, Failure.Kind kind, Sentence detail) {
+    /**
+     * What happened to a chosen client.
+     *
+     * @param instance see {@link Place#instance}
+     */
+    public record Failure(
+            ListenerIdentity client, String application, String instance, Failure.Kind kind, Sentence detail) {
 
         /** The names are stored. */
         public enum Kind {
@@ -136,19 +179,24 @@ public record Rollout(
         public Failure {
             detail = truncated(detail);
         }
+
+        public static Failure of(Place place, Kind kind, Sentence detail) {
+            return new Failure(place.client(), place.application(), place.instance(), kind, detail);
+        }
     }
 
     /**
      * Clients that the rollout must not reach.
      *
-     * @param value a {@link ListenerIdentity#id} or the name of a user
+     * @param value a {@link ListenerIdentity#id}, or the name of a user or an application
      */
     public record Exclusion(Exclusion.Kind kind, String value) {
 
         /** The names are stored. */
         public enum Kind {
             CLIENT,
-            USER
+            USER,
+            APP
         }
     }
 
@@ -197,14 +245,7 @@ public record Rollout(
 
     /** This rollout after an update, which ends it if there is an outcome. */
     public Rollout next(Progress next, @Nullable Outcome end) {
-        return new Rollout(
-                version,
-                baseRevision,
-                steps,
-                criteria,
-                serial + 1,
-                end == null ? next : next.withPlaces(List.of()),
-                end);
+        return new Rollout(version, baseRevision, steps, criteria, serial + 1, end == null ? next : next.ended(), end);
     }
 
     private static Sentence truncated(Sentence text) {

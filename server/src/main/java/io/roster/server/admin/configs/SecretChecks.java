@@ -75,6 +75,15 @@ public final class SecretChecks {
                 || (Bytes.contains(content, (byte) '\\') && SealedValues.occurIn(new String(content, ISO_8859_1)));
     }
 
+    /** Whether a version has sealed values. True if it cannot be read or decrypted. Not for an event loop. */
+    public boolean needsKeys(ConfigKey key, ConfigVersion version) {
+        try {
+            return !checkStored(key, version).isEmpty();
+        } catch (RegistryException unreadable) {
+            return true;
+        }
+    }
+
     /** Rejects the promotion of a version that cannot be decrypted any more. Not for an event loop. */
     public void checkReadable(ConfigKey key, ConfigVersion version) {
         awaitMembers(checkStored(key, version));

@@ -3,6 +3,7 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Instance;
+import io.roster.server.config.Application;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Place;
@@ -39,6 +40,8 @@ record Canary(
         IDLE(Long.MAX_VALUE),
         /** More clients have its identity than were chosen. */
         CROWDED(Long.MAX_VALUE),
+        /** It is not healthy, which is no failure of an application that has appeared later. */
+        UNJUDGED(Long.MAX_VALUE),
         FREE(Long.MAX_VALUE),
         /** The place is free, and its service has no healthy instance. */
         EMPTIED(Rules.RESTART_MS),
@@ -139,7 +142,7 @@ record Canary(
                 condition == Condition.HEALTHY || condition == Condition.IDLE ? Math.min(lastedMs, elapsedMs) : 0;
         long stepMs = switch (condition) {
             case HEALTHY -> before.healthyMs + (isStepRunning ? gainedMs : 0);
-            case UNHEALTHY, DEREGISTERED, MISSING -> 0;
+            case UNHEALTHY, DEREGISTERED, UNJUDGED, MISSING -> 0;
             default -> before.healthyMs;
         };
         return new Canary(
@@ -150,6 +153,16 @@ record Canary(
                 lastedMs,
                 stepMs,
                 before.heldMs + gainedMs);
+    }
+
+    /** Of the conditions that end in a failure, a guest has only those that may be a crash. */
+    Canary asGuest() {
+        Condition milder = switch (condition) {
+            case EMPTIED -> Condition.FREE;
+            case STARTING, UNHEALTHY, DEREGISTERED -> Condition.UNJUDGED;
+            default -> condition;
+        };
+        return new Canary(place, milder, detail, seen);
     }
 
     Canary with(Place next) {

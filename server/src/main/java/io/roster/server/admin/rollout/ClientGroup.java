@@ -4,6 +4,7 @@ package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.config.Application;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import java.util.Comparator;
@@ -30,7 +31,16 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
                                 each.application().isEmpty() ? each.service().name() : each.application())
                         .min(Comparator.naturalOrder())
                         .orElse("");
-        return new Application(client.namespace(), name);
+        return Application.of(client, name);
+    }
+
+    /** The address of its first instance, which names it; empty if it has none. */
+    String instance() {
+        return instances().map(Instance::address).findFirst().orElse("");
+    }
+
+    boolean isWithoutSecrets() {
+        return listeners.stream().anyMatch(Listener::isWithoutSecrets);
     }
 
     List<String> sessions() {

@@ -79,8 +79,13 @@ record Departure(List<Ending> endings, boolean isRestarted) {
                         .allMatch(each -> each.kind() == kind);
     }
 
+    /** The last ending. There must be one. */
+    Ending last() {
+        return endings.get(endings.size() - 1);
+    }
+
     /** Whether the process had a revision at its end. */
     boolean had(long revision) {
-        return !endings.isEmpty() && endings.get(endings.size() - 1).delivery().revision() == revision;
+        return !endings.isEmpty() && last().delivery().revision() == revision;
     }
 }

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import io.roster.server.config.Application;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The failures of a rollout, counted for each application over all steps. Serves one check, on one thread. */
 final class Failures {
+
+    private static final Sentence FAILED_START = RolloutText.CANARY_STOPPED_STARTING.of();
 
     private final List<Failure> all = new ArrayList<>();
 
@@ -39,28 +44,40 @@ final class Failures {
     /** A failure of the process that tests the startup of its application; null if there is none. */
     private @Nullable Failure failedStart;
 
+    private final Participants participants;
     private int stops;
 
     /** The failures of excluded clients are forgotten. */
-    Failures(Progress progress) {
+    Failures(Progress progress, Participants participants) {
+        this.participants = participants;
         stops = progress.stops();
         progress.places().stream()
                 .filter(place -> place.has(Place.Mark.TESTS_STARTUP) && !place.has(Place.Mark.STARTING))
                 .forEach(place -> started.add(Application.of(place)));
         progress.failures().stream()
-                .filter(each -> !progress.excludes(each.client()))
+                .filter(each -> !progress.excludes(each.client(), each.application()))
                 .forEach(this::add);
     }
 
     /** Records a failure of some clients of a place. One that stays unhealthy counts once. */
     void add(Place place, int clients, Failure.Kind kind, Sentence detail) {
         if (kind != Failure.Kind.UNHEALTHY || !unhealthy.contains(place.client())) {
-            Failure failure = new Failure(place.client(), place.application(), kind, detail);
+            Failure failure = Failure.of(place, kind, detail);
             Collections.nCopies(clients, failure).forEach(this::add);
             if (isUntestedStart(place) && hasFailed(place.client())) {
                 failedStart = failure;
             }
         }
+    }
+
+    /** Records a graceful stop soon after the content. The first of each application is tolerated. */
+    void addEarlyStop(Place place, int clients) {
+        add(place, clients, Failure.Kind.STOPPED_EARLY, RolloutText.CANARY_STOPPED_EARLY.of());
+    }
+
+    /** Records a graceful stop during the startup, which always counts. */
+    void addFailedStart(Place place, int clients) {
+        add(place, clients, Failure.Kind.STOPPED_EARLY, FAILED_START);
     }
 
     void addFatal(Failure failure) {
@@ -73,7 +90,9 @@ final class Failures {
     private void add(Failure failure) {
         all.add(failure);
         Application application = Application.of(failure);
-        if (failure.kind() == Failure.Kind.STOPPED_EARLY && withEarlyStop.add(application)) {
+        if (failure.kind() == Failure.Kind.STOPPED_EARLY
+                && !failure.detail().code().equals(FAILED_START.code())
+                && withEarlyStop.add(application)) {
             return;
         }
         counted.computeIfAbsent(application, first -> new ArrayList<>()).add(failure);
@@ -93,7 +112,9 @@ final class Failures {
 
     /** Whether a client is starting, and none of its application has started well before it. */
     boolean isUntestedStart(Place place) {
-        return place.has(Place.Mark.STARTING) && !started.contains(Application.of(place));
+        return (place.has(Place.Mark.STARTING) && !started.contains(Application.of(place)))
+                || (place.has(Place.Mark.TESTS_STARTUP)
+                        && !participants.of(place).has(Participant.Mark.STARTED));
     }
 
     Optional<Failure> failedStart() {

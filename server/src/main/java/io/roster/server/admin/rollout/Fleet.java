@@ -5,6 +5,7 @@ package io.roster.server.admin.rollout;
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.config.Application;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Place;
 import io.roster.server.config.Rollout.Progress;
@@ -41,12 +42,15 @@ final class Fleet {
                         .forEach(each ->
                                 withHealthyInstance.add(new Service(client.namespace(), ClientGroup.service(each))));
             }
-            if (listener.isEligible() && !progress.excludes(client)) {
+            if (listener.isEligible()) {
                 groups.computeIfAbsent(client, first -> new ClientGroup(client, new ArrayList<>()))
                         .listeners()
                         .add(listener);
             }
         }
+        groups.values()
+                .removeIf(group ->
+                        progress.excludes(group.client(), group.application().name()));
         for (ClientGroup group : groups.values()) {
             Application application = group.application();
             applications
@@ -62,6 +66,10 @@ final class Fleet {
     /** How many clients the rollout may reach. */
     int size() {
         return groups.values().stream().mapToInt(ClientGroup::size).sum();
+    }
+
+    int sizeOf(Application application) {
+        return of(application).stream().mapToInt(ClientGroup::size).sum();
     }
 
     @Nullable

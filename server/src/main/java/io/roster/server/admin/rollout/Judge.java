@@ -2,13 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import io.roster.server.admin.rollout.Canary.Condition;
+import io.roster.server.config.Application;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
-import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
@@ -16,11 +15,13 @@ import io.roster.server.config.Rollout.Progress;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,10 @@ final class Judge {
     private final Rollout rollout;
     private final Observation seen;
     private final Analysis analysis;
-    private final long nowMs;
+    private final Circumstances now;
     private final long stepMs;
     private final Fleet fleet;
+    private final Participants participants;
     private final Failures failures;
     private final RolloutTexts texts;
     private final List<Canary> canaries = new ArrayList<>();
@@ -49,14 +51,15 @@ final class Judge {
     /** How long more clients have had places than the share, as after a scale-down. Others may only be reconnecting. */
     private long surplusMs;
 
-    private Judge(Rollout rollout, Observation seen, Analysis analysis, long nowMs) {
+    private Judge(Rollout rollout, Observation seen, Analysis analysis, Circumstances now) {
         this.rollout = rollout;
         this.seen = seen;
         this.analysis = analysis;
-        this.nowMs = nowMs;
+        this.now = now;
         stepMs = rollout.step().timeMs();
         fleet = new Fleet(seen, rollout.progress());
-        failures = new Failures(rollout.progress());
+        participants = new Participants(rollout.progress(), fleet);
+        failures = new Failures(rollout.progress(), participants);
         texts = new RolloutTexts(rollout);
     }
 
@@ -66,11 +69,15 @@ final class Judge {
      * @param seen must have been collected after the rollout was read
      * @param timers from the previous verdict
      * @param elapsedMs the time since then, on a monotonic clock
-     * @param nowMs the rising clock, which also gives the times of sessions and endings
      */
     static Verdict check(
-            Rollout rollout, Observation seen, Analysis analysis, Verdict.Timers timers, long elapsedMs, long nowMs) {
-        Judge judge = new Judge(rollout, seen, analysis, nowMs);
+            Rollout rollout,
+            Observation seen,
+            Analysis analysis,
+            Verdict.Timers timers,
+            long elapsedMs,
+            Circumstances now) {
+        Judge judge = new Judge(rollout, seen, analysis, now);
         judge.follow(timers, elapsedMs);
         return judge.decide();
     }
@@ -81,10 +88,14 @@ final class Judge {
         surplusMs = timers.surplusMs() + elapsedMs;
         rejections().findFirst().ifPresent(failures::addFatal);
         boolean isStepRunning = !isPaused() && analysis.state() != Analysis.State.ERROR;
-        PlaceChecker checker = new PlaceChecker(rollout, seen, fleet, failures, elapsedMs, isStepRunning, nowMs);
-        for (Place place : rollout.progress().places()) {
-            checker.check(place, timers.of(rollout, place)).ifPresent(canaries::add);
-        }
+        canaries.addAll(
+                new PlaceChecker(rollout, seen, fleet, participants, failures, elapsedMs, isStepRunning, now.nowMs())
+                        .checkAll(timers));
+        canaries.stream()
+                .collect(Collectors.groupingBy(
+                        each -> Application.of(each.place()), LinkedHashMap::new, Collectors.toList()))
+                .forEach(
+                        (application, its) -> participants.onChecked(application, its, rollout, now.hasSealedValues()));
     }
 
     /** A client that has lost its place may still report on the content. */
@@ -93,20 +104,25 @@ final class Judge {
                         seen.listeners().stream().map(each -> Map.entry(each.client(), each.delivery())),
                         seen.endings().stream().map(each -> Map.entry(each.client(), each.delivery())))
                 .filter(each -> each.getValue().state() == Delivery.State.REJECTED
-                        && each.getValue().revision() == rollout.revision()
-                        && !rollout.progress().excludes(each.getKey()))
-                .map(each -> new Failure(
-                        each.getKey(),
-                        each.getKey().app(),
-                        Failure.Kind.REJECTED,
-                        RolloutText.CANARY_REJECTED.of(
-                                rollout.revision(), each.getValue().error())));
+                        && each.getValue().revision() == rollout.revision())
+                .map(each -> rejection(each.getKey(), each.getValue()))
+                .filter(each -> !rollout.progress().excludes(each.client(), each.application()));
+    }
+
+    private Failure rejection(ListenerIdentity client, Delivery report) {
+        Sentence detail = RolloutText.CANARY_REJECTED.of(rollout.revision(), report.error());
+        return rollout.progress().places().stream()
+                .filter(place -> place.client().equals(client))
+                .map(place -> Failure.of(place, Failure.Kind.REJECTED, detail))
+                .findFirst()
+                .orElseGet(() -> new Failure(client, client.app(), "", Failure.Kind.REJECTED, detail));
     }
 
     private Verdict decide() {
+        StepTally tally = new StepTally(rollout, fleet, participants, failures, canaries);
         Optional<Sentence> harm = failures.fatal()
                 .map(texts::failure)
-                .or(this::tooManyFailures)
+                .or(tally::tooManyFailures)
                 .or(() -> failures.failedStart().map(each -> RolloutText.STARTUP_FAILED.of(texts.failure(each))));
         if (harm.isPresent()) {
             return rollBack(
@@ -117,101 +133,63 @@ final class Judge {
                     analysis.detail(),
                     RolloutText.ROLLED_BACK_BY_QUERY.of(rollout.step().percent()));
         }
-        List<Canary> awaited = awaited();
         Progress progress = progress();
-        CanarySelection selection = new CanarySelection(rollout.steps(), rollout.revision(), fleet, nowMs);
-        surplusMs = mayExpose() && selection.exceedsShare(progress) ? surplusMs : 0;
-        Progress next = mayExpose() ? selection.refill(progress, givenUp()) : progress;
-        if (surplusMs >= Rules.RETURN_MS) {
-            next = selection.shrink(next);
+        CanarySelection selection = new CanarySelection(rollout.steps(), rollout.revision(), fleet, participants, now);
+        Progress next = select(selection, progress);
+        Optional<Canary> last = mayExpose() ? tally.lastOfItsApplication(next) : Optional.empty();
+        if (last.isPresent()) {
+            return rollBackWithout(last.get());
         }
+        boolean isAtDeadline = rollout.progress().stepMs() + unstoredMs >= Rules.deadlineMs(rollout) && !isPaused();
+        StepTally.Awaited awaited = tally.awaited(isAtDeadline);
         boolean hasPassed = mayExpose()
                 && analysis.state() == Analysis.State.PASSED
                 && awaited.isEmpty()
-                && next.places().equals(progress.places())
+                && (isAtDeadline ? tally.hasOnlyNewGuests(next) : next.places().equals(progress.places()))
                 && canaries.stream().anyMatch(each -> each.hasPassed(stepMs));
-        if (hasPassed && rollout.isLastStep()) {
-            return verdict(
-                    progress, texts.promoted(canaries, fleet, failures, seen.silent(), nowMs), Sentence.EMPTY, stepMs);
-        }
         if (hasPassed) {
-            return verdict(selection.begin(progress, progress.step() + 1), null, Sentence.EMPTY, 0);
+            return pass(selection, progress);
         }
         Sentence reason = reason(next, awaited);
-        if (rollout.progress().stepMs() + unstoredMs >= Rules.deadlineMs(rollout) && !isPaused()) {
+        if (isAtDeadline) {
+            awaited.applications()
+                    .forEach(each -> participants.put(participants.of(each).with(Participant.Mark.AWAITED)));
             return rollBack(
                     texts.deadline(reason),
                     RolloutText.ROLLED_BACK_AT_DEADLINE.of(rollout.step().percent()));
         }
-        long healthyMs = awaited.stream().mapToLong(Canary::healthyMs).min().orElse(canaries.isEmpty() ? 0 : stepMs);
+        long healthyMs =
+                awaited.places().stream().mapToLong(Canary::healthyMs).min().orElse(canaries.isEmpty() ? 0 : stepMs);
         return verdict(next, null, reason, healthyMs);
     }
 
-    private Optional<Sentence> tooManyFailures() {
-        Multiset<Application> chosen = chosen();
-        return failures.counted().entrySet().stream()
-                .filter(each ->
-                        failures.isFull() || each.getValue().size() * Rules.TOLERATED_OF > chosen.count(each.getKey()))
-                .map(each -> texts.tooMany(each.getKey(), chosen.count(each.getKey()), each.getValue()))
-                .findFirst();
-    }
-
-    /** The clients in places, and the failed ones that have left theirs. */
-    private Multiset<Application> chosen() {
-        Multiset<Application> chosen = HashMultiset.create();
-        Set<ListenerIdentity> clients = new HashSet<>();
-        for (Canary canary : canaries) {
-            if (!canary.place().has(Mark.DISPLACED)) {
-                chosen.add(Application.of(canary.place()), canary.place().size());
-                clients.add(canary.place().client());
-            }
+    private Progress select(CanarySelection selection, Progress progress) {
+        if (!mayExpose() || selection.shrink(progress).equals(progress)) {
+            surplusMs = 0;
         }
-        failures.counted()
-                .forEach((application, all) -> all.stream()
-                        .filter(each -> clients.add(each.client()))
-                        .forEach(each -> chosen.add(application)));
-        return chosen;
+        Progress next = mayExpose() ? selection.fill(progress, givenUp()) : progress;
+        return surplusMs >= Rules.RETURN_MS ? selection.shrink(next) : next;
     }
 
-    /**
-     * The places that the step waits for. In a large application some clients are always new: these are not awaited if
-     * all of them could fail without a rollback.
-     */
-    private List<Canary> awaited() {
-        List<Canary> open = canaries.stream()
-                .filter(each -> !each.hasPassed(stepMs) && !failures.isCounted(each))
-                .toList();
-        Multiset<Application> chosen = chosen();
-        Multiset<Application> atRisk = HashMultiset.create();
-        open.forEach(
-                each -> atRisk.add(Application.of(each.place()), each.place().size()));
-        failures.counted().forEach((application, all) -> atRisk.add(application, all.size()));
-        return open.stream()
-                .filter(each -> {
-                    Application application = Application.of(each.place());
-                    return !isNew(each) || atRisk.count(application) * Rules.TOLERATED_OF > chosen.count(application);
-                })
-                .toList();
-    }
-
-    private boolean isNew(Canary canary) {
-        if (failures.isUntestedStart(canary.place())) {
-            return false;
+    private Verdict pass(CanarySelection selection, Progress progress) {
+        if (rollout.isLastStep()) {
+            return verdict(
+                    progress,
+                    texts.promoted(canaries, fleet, participants.all(), failures, seen.silent(), now.nowMs()),
+                    Sentence.EMPTY,
+                    stepMs);
         }
-        return switch (canary.condition()) {
-            case HEALTHY, FREE -> true;
-            case STARTING -> fleet.emptied(canary.place()).isEmpty();
-            default -> false;
-        };
+        participants.onStepPassed(progress.places());
+        return verdict(selection.begin(progress, progress.step() + 1), null, Sentence.EMPTY, 0);
     }
 
     /** The places that running clients may take now. */
-    private List<Place> givenUp() {
+    private Set<Place> givenUp() {
         return canaries.stream()
                 .filter(each -> each.condition() == Condition.FREE || each.condition() == Condition.IDLE)
                 .filter(each -> each.conditionMs() >= Rules.reservedMs(rollout))
                 .map(Canary::place)
-                .toList();
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private boolean mayExpose() {
@@ -226,7 +204,7 @@ final class Judge {
     }
 
     /** Empty if the step only needs more time. */
-    private Sentence reason(Progress next, List<Canary> awaited) {
+    private Sentence reason(Progress next, StepTally.Awaited awaited) {
         if (!seen.unsettled().isEmpty()) {
             return RolloutText.PARTIAL_VIEW.of(String.join(", ", seen.unsettled()));
         }
@@ -253,14 +231,35 @@ final class Judge {
                 canaries.stream().anyMatch(each -> each.condition() == Condition.EMPTIED && each.isOverdue());
         return verdict(
                 progress(),
-                texts.rolledBack(cause, isOrderly ? List.of() : failures.stored(), message, nowMs),
+                texts.rolledBack(cause, isOrderly ? List.of() : failures.stored(), message, now.nowMs()),
                 Sentence.EMPTY,
                 0);
     }
 
+    private Verdict rollBackWithout(Canary last) {
+        Failure failure = Failure.of(last.place(), Failure.Kind.LOST, last.detail());
+        failures.addFatal(failure);
+        Sentence message = RolloutText.ROLLED_BACK.of(rollout.step().percent());
+        return verdict(
+                progress(),
+                texts.rolledBack(texts.nonePassed(failure), List.of(), message, now.nowMs()),
+                Sentence.EMPTY,
+                0);
+    }
+
+    /** Only a complete view can show which applications were there at the start. */
+    private Progress storable(Progress progress) {
+        if (now.hasOlderMember()) {
+            return progress.forOlderMembers();
+        }
+        boolean areKnown = !progress.participants().isEmpty()
+                || (progress.quota() > 0 && seen.unsettled().isEmpty());
+        return areKnown ? progress.withParticipants(participants.all()) : progress;
+    }
+
     private Verdict verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs) {
         return new Verdict(
-                progress,
+                storable(progress),
                 outcome,
                 reason,
                 Math.min(healthyMs, stepMs),

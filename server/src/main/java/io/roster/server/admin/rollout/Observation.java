@@ -31,12 +31,14 @@ public record Observation(
      * A client that listens.
      *
      * @param isEligible false if a gray version or one of its own namespace takes precedence over the rollout
+     * @param isWithoutSecrets whether it gets sealed values as ciphertext
      * @param instances what it has registered in its namespace
      */
     public record Listener(
             ListenerIdentity client,
             ListenerSession session,
             boolean isEligible,
+            boolean isWithoutSecrets,
             Delivery delivery,
             List<Instance> instances) {}
 

@@ -112,6 +112,7 @@ final class ObservationBuilder {
                                 each.client(),
                                 each.session(),
                                 each.isEligible(),
+                                each.isWithoutSecrets(),
                                 each.delivery(),
                                 instances.getOrDefault(each.client(), List.of())))
                         .toList(),
@@ -142,7 +143,7 @@ final class ObservationBuilder {
         boolean isEligible = state.isOutranked(state.resolve(key.in(namespace), listener.client()), key);
         listeners.merge(
                 new SessionKey(client, session.id()),
-                new Listener(client, session, isEligible, listener.delivery(), List.of()),
+                new Listener(client, session, isEligible, listener.isWithoutSecrets(), listener.delivery(), List.of()),
                 ObservationBuilder::decisive);
         clients.add(client);
     }

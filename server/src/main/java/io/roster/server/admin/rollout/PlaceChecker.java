@@ -3,8 +3,10 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.admin.rollout.Canary.Condition;
+import io.roster.server.config.Application;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession.End;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Place.Presence;
@@ -12,6 +14,8 @@ import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,21 +26,50 @@ record PlaceChecker(
         Rollout rollout,
         Observation seen,
         Fleet fleet,
+        Participants participants,
         Failures failures,
         long elapsedMs,
         boolean isStepRunning,
         long nowMs) {
+
+    /** The places as they are now, without those that have no meaning any more. */
+    List<Canary> checkAll(Verdict.Timers timers) {
+        List<Canary> canaries = new ArrayList<>();
+        Set<Application> released = new LinkedHashSet<>();
+        for (Place stored : rollout.progress().places()) {
+            Canary canary = check(stored, timers.of(rollout, stored)).orElse(null);
+            if (canary != null) {
+                canaries.add(canary);
+            }
+            boolean isNamedNow = canary != null
+                    && stored.application().isEmpty()
+                    && !stored.has(Mark.STARTING)
+                    && !canary.place().application().isEmpty();
+            if (isNamedNow || (canary == null && !stored.has(Mark.DISPLACED))) {
+                released.add(Application.of(stored));
+            }
+        }
+        canaries.forEach(each -> released.remove(Application.of(each.place())));
+        released.forEach(participants::release);
+        return canaries;
+    }
 
     /**
      * The place as it is now; empty if it has no meaning any more.
      *
      * @param before the same place at the previous check, or null
      */
-    Optional<Canary> check(Place stored, @Nullable Canary before) {
-        if (isOutOfReach(stored.client())) {
+    private Optional<Canary> check(Place stored, @Nullable Canary before) {
+        if (isOutOfReach(stored)) {
             return Optional.empty();
         }
         Canary canary = stored.isFree() ? Canary.absent(stored, fleet) : follow(stored, before);
+        if (canary.place().isFree() && !participants.of(canary.place()).has(Participant.Mark.REACHED)) {
+            return Optional.empty();
+        }
+        if (participants.isGuest(canary.place())) {
+            canary = canary.asGuest();
+        }
         if (before != null && before.place().chosenMs() == canary.place().chosenMs()) {
             boolean isExcused =
                     canary.condition().isExcusable() && !seen.unsettled().isEmpty();
@@ -53,8 +86,9 @@ record PlaceChecker(
         return hasReturnedPlace || staysCrowded ? Optional.empty() : Optional.of(canary);
     }
 
-    private boolean isOutOfReach(ListenerIdentity client) {
-        return rollout.progress().excludes(client)
+    private boolean isOutOfReach(Place place) {
+        ListenerIdentity client = place.client();
+        return rollout.progress().excludes(client, place.application())
                 || fleet.isOutOfReach(client)
                 || !seen.namespaces().contains(client.namespace());
     }
@@ -76,10 +110,10 @@ record PlaceChecker(
         boolean isBroken = departure.ended(End.BROKEN, 1);
         if (departure.ended(End.ORDERLY, gone) || (isBroken && last != null && last.isDrained())) {
             failures.countStops(gone);
-            boolean isSettled =
-                    place.has(Mark.SETTLED) || (before != null && before.heldMs() >= Rules.settlingMs(place, rollout));
-            if (!isSettled && departure.had(rollout.revision())) {
-                failures.add(place, gone, Failure.Kind.STOPPED_EARLY, RolloutText.CANARY_STOPPED_EARLY.of());
+            if (departure.had(rollout.revision())) {
+                participants.onReached(place);
+                new GracefulStops(rollout, participants, failures)
+                        .judge(place, gone, departure.last(), before == null ? 0 : before.heldMs());
             }
         } else if (departure.isRestarted()) {
             failures.add(place, gone, Failure.Kind.CRASHED, RolloutText.CANARY_CRASHED.of());
@@ -108,6 +142,7 @@ record PlaceChecker(
                 next.client(),
                 next.size(),
                 place.application(),
+                place.instance(),
                 place.services(),
                 next.sessions(),
                 nowMs,
@@ -117,7 +152,7 @@ record PlaceChecker(
     }
 
     /** A starting client may turn out to have other services than the one that it replaces. */
-    private static Place withClient(Place place, ClientGroup group) {
+    private Place withClient(Place place, ClientGroup group) {
         boolean hasStarted = place.has(Mark.STARTING)
                 && group.isHealthy()
                 && (place.services().isEmpty() || group.hasInstances());
@@ -126,11 +161,18 @@ record PlaceChecker(
                 place.client(),
                 place.size(),
                 isNamedNow ? group.application().name() : place.application(),
+                group.hasInstances() ? group.instance() : place.instance(),
                 group.healthyServices(hasStarted ? List.of() : place.services()),
                 group.sessions(),
                 place.chosenMs(),
                 Presence.PRESENT,
                 place.marks());
+        if (!next.application().equals(place.application()) && !place.has(Mark.STARTING)) {
+            participants.onNamed(place, next);
+        }
+        if (group.has(rollout.revision())) {
+            participants.onReached(next);
+        }
         return hasStarted ? next.without(Mark.STARTING) : next;
     }
 
@@ -143,7 +185,7 @@ record PlaceChecker(
         Optional<String> emptied = fleet.emptied(place);
         if (emptied.isPresent()) {
             Sentence detail = RolloutText.CANARY_WAS_LAST.of(canary.detail(), emptied.get());
-            failures.addFatal(new Failure(place.client(), place.application(), kind, detail));
+            failures.addFatal(Failure.of(place, kind, detail));
             return canary;
         }
         failures.add(place, isGone ? missing : place.size(), kind, canary.detail());

@@ -172,7 +172,7 @@ public final class RolloutCalls {
         if (Query.comparesAsString(query)) {
             throw RegistryException.invalid("fail_if", query, RolloutText.VALID_PLACEHOLDER.of());
         }
-        return new Criteria(query, deadlineMs);
+        return new Criteria(query, deadlineMs, false);
     }
 
     private ListRolloutsResponse list(ListRolloutsRequest request, Caller caller) {

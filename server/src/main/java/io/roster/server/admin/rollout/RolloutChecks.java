@@ -68,6 +68,7 @@ public final class RolloutChecks implements AutoCloseable {
     private final Prometheus prometheus;
     private final Map<ConfigKey, Check> last = new ConcurrentHashMap<>();
     private final Map<RolloutId, QueryResults> queries = new ConcurrentHashMap<>();
+    private final Map<RolloutId, Boolean> sealed = new ConcurrentHashMap<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean isClosed;
 
@@ -128,6 +129,18 @@ public final class RolloutChecks implements AutoCloseable {
         return check != null && check.verdict().timers().revision() == rollout.revision() ? check : null;
     }
 
+    /** @param entry has the running rollout; null before any client has its content */
+    Circumstances circumstances(@Nullable ConfigEntry entry) {
+        boolean isSealed = entry != null
+                && sealed.computeIfAbsent(
+                        RolloutId.of(entry),
+                        first -> secretChecks.needsKeys(
+                                entry.key(),
+                                Objects.requireNonNull(entry.lastRollout()).version()));
+        return new Circumstances(
+                isSealed, store.hasOlderMember(), registry.clock().rising().nowMs());
+    }
+
     /** Gives a new rollout a status until its first check. */
     void onStarted(ConfigKey key, Rollout rollout, Observation seen) {
         Verdict verdict = Judge.check(
@@ -136,7 +149,7 @@ public final class RolloutChecks implements AutoCloseable {
                 rollout.criteria().failIf().isEmpty() ? Analysis.PASSED : QueryResults.AWAITED,
                 Verdict.Timers.NONE,
                 0,
-                registry.clock().rising().nowMs());
+                circumstances(null));
         remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : Sentence.EMPTY, seen);
     }
 
@@ -169,6 +182,7 @@ public final class RolloutChecks implements AutoCloseable {
             } else {
                 last.clear();
                 queries.clear();
+                sealed.clear();
                 isChecking.set(false);
                 // A rollout may have started since the test above.
                 start();
@@ -179,7 +193,9 @@ public final class RolloutChecks implements AutoCloseable {
     private void checkAll() {
         List<ConfigEntry> running = store.configs().rollingOut();
         last.keySet().retainAll(running.stream().map(ConfigEntry::key).collect(Collectors.toSet()));
-        queries.keySet().retainAll(running.stream().map(RolloutId::of).collect(Collectors.toSet()));
+        Set<RolloutId> ids = running.stream().map(RolloutId::of).collect(Collectors.toSet());
+        queries.keySet().retainAll(ids);
+        sealed.keySet().retainAll(ids);
         // All questions are sent first, so a frozen member delays the round only once.
         List<CompletableFuture<Observation>> observations = running.stream()
                 .map(entry -> CompletableFuture.completedFuture(entry.key()).thenCompose(observer::observe))
@@ -216,7 +232,7 @@ public final class RolloutChecks implements AutoCloseable {
                                 ? Verdict.Timers.NONE
                                 : before.verdict().timers(),
                         elapsedMs,
-                        registry.clock().rising().nowMs()));
+                        circumstances(entry)));
         remember(key, verdict, verdict.reason(), seen);
         if (ReleasedRollouts.running(entry) != null) {
             // The verdict has chosen the clients that have the content.

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import io.roster.server.config.Application;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Participant;
+import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Failure;
 import io.roster.server.config.Rollout.Outcome;
@@ -14,6 +17,7 @@ import io.roster.server.text.Durations;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Says why a rollout waits or has ended. All readers see the messages in the history, so these name no client. */
@@ -40,11 +44,22 @@ record RolloutTexts(Rollout rollout) {
     }
 
     /** Empty if the step only needs more time. */
-    Sentence waiting(List<Canary> awaited) {
-        return some(awaited.stream()
-                .filter(each -> !each.detail().isEmpty())
-                .map(each -> about(each.place().client(), each.detail()))
-                .toList());
+    Sentence waiting(StepTally.Awaited awaited) {
+        return clauses(
+                some(awaited.places().stream()
+                        .filter(each -> !each.detail().isEmpty())
+                        .map(each -> about(each.place(), each.detail()))
+                        .toList()),
+                some(awaited.toRestart().stream()
+                        .map(each -> about(each, RolloutText.CANARY_MUST_RESTART.of()))
+                        .toList()),
+                some(awaited.unrepresented().stream()
+                        .map(each -> RolloutText.NONE_CHOSEN.of(name(each)))
+                        .toList()));
+    }
+
+    Sentence nonePassed(Failure last) {
+        return RolloutText.NONE_PASSED.of(name(Application.of(last)), failure(last));
     }
 
     Sentence deadline(Sentence reason) {
@@ -57,11 +72,11 @@ record RolloutTexts(Rollout rollout) {
     }
 
     Sentence failure(Failure failure) {
-        return about(failure.client(), failure.detail());
+        return about(failure.client(), failure.application(), failure.instance(), failure.detail());
     }
 
     Sentence tooMany(Application application, int chosen, List<Failure> failures) {
-        CharSequence name = application.name().isEmpty() ? RolloutText.ONE_APPLICATION.of() : application.name();
+        Sentence name = name(application);
         int all = Math.max(chosen, failures.size());
         return all == 1
                 ? RolloutText.ONLY_CHOSEN_FAILED.of(name, named(failures))
@@ -74,7 +89,13 @@ record RolloutTexts(Rollout rollout) {
         return outcome(Outcome.Kind.ROLLED_BACK, text, message, nowMs);
     }
 
-    Outcome promoted(List<Canary> canaries, Fleet fleet, Failures failures, List<String> silent, long nowMs) {
+    Outcome promoted(
+            List<Canary> canaries,
+            Fleet fleet,
+            List<Participant> participants,
+            Failures failures,
+            List<String> silent,
+            long nowMs) {
         long stepMs = rollout.step().timeMs();
         int healthy = 0;
         int applied = 0;
@@ -100,18 +121,22 @@ record RolloutTexts(Rollout rollout) {
                         ? RolloutText.ONLY_CLIENT_HEALTHY.of(time)
                         : RolloutText.HEALTHY_FOR.of(healthy, fleet.size(), time),
                 unreported == 0 ? Sentence.EMPTY : RolloutText.NOT_REPORTED.of(unreported),
-                needsRestart == 0 ? Sentence.EMPTY : RolloutText.RESTART_UNTESTED.of(needsRestart),
+                jobs(participants),
                 failures.stops() == 0 ? Sentence.EMPTY : RolloutText.STOPPED_IN_ORDER.of(failures.stops()),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),
                 silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(String.join(", ", silent)),
                 tolerated(failures.stored()),
                 advice(failures.stored()));
-        return outcome(Outcome.Kind.PROMOTED, text, RolloutText.ALL_STEPS_PASSED.of(), nowMs);
+        return outcome(
+                Outcome.Kind.PROMOTED, untestedFirst(participants, text), RolloutText.ALL_STEPS_PASSED.of(), nowMs);
     }
 
     Outcome byOperator(Outcome.Kind kind, ConfigChange change) {
+        Sentence text = clauses(message(change), tolerated(rollout.progress().failures()));
         return new Outcome(
-                kind, clauses(message(change), tolerated(rollout.progress().failures())), change);
+                kind,
+                kind == Outcome.Kind.PROMOTED ? untestedFirst(rollout.progress().participants(), text) : text,
+                change);
     }
 
     /** The history stores only English. A message that is none of the rollout's own, such as a user's, stays as it is. */
@@ -131,6 +156,40 @@ record RolloutTexts(Rollout rollout) {
 
     static Sentence clauses(Sentence... parts) {
         return Sentence.join(CommonText.SEMICOLON, List.of(parts));
+    }
+
+    private static Sentence untestedFirst(List<Participant> participants, Sentence rest) {
+        Sentence unstarted = names(participants, Participant::lacksStart);
+        Sentence withCiphertext = names(participants, each -> each.has(Participant.Mark.CIPHERTEXT));
+        Sentence untested = clauses(
+                unstarted.isEmpty() ? Sentence.EMPTY : RolloutText.START_UNTESTED.of(unstarted),
+                withCiphertext.isEmpty() ? Sentence.EMPTY : RolloutText.SECRETS_UNTESTED.of(withCiphertext));
+        return untested.isEmpty() ? rest : RolloutText.UNTESTED_FIRST.of(untested, rest);
+    }
+
+    private static Sentence jobs(List<Participant> participants) {
+        Sentence ended = names(participants, Participant::hasEndedOnce);
+        return ended.isEmpty() ? Sentence.EMPTY : RolloutText.TAKEN_FOR_JOBS.of(ended);
+    }
+
+    private static Sentence names(List<Participant> participants, Predicate<Participant> wanted) {
+        List<Sentence> all = participants.stream()
+                .filter(wanted)
+                .map(each -> name(each.application()))
+                .distinct()
+                .toList();
+        Sentence first =
+                Sentence.join(CommonText.COMMA, all.stream().limit(MAX_NAMED).toList());
+        return all.size() <= MAX_NAMED ? first : RolloutText.MORE_APPLICATIONS.of(first, all.size() - MAX_NAMED);
+    }
+
+    private static Sentence name(Application application) {
+        if (!application.name().isEmpty()) {
+            return Sentence.of(application.name());
+        }
+        return application.user().isEmpty()
+                ? RolloutText.ONE_APPLICATION.of()
+                : RolloutText.APPLICATION_OF_USER.of(application.user());
     }
 
     private Sentence tolerated(List<Failure> failures) {
@@ -153,9 +212,13 @@ record RolloutTexts(Rollout rollout) {
                 kind, text, new ConfigChange(rollout.version().change().author(), "", message.text(), nowMs));
     }
 
-    private static Sentence about(ListenerIdentity client, Sentence detail) {
-        CharSequence name =
-                client.app().isEmpty() ? client.address() : RolloutText.CANARY_HOST.of(client.app(), client.address());
+    private static Sentence about(Place place, Sentence detail) {
+        return about(place.client(), place.application(), place.instance(), detail);
+    }
+
+    private static Sentence about(ListenerIdentity client, String application, String instance, Sentence detail) {
+        String address = instance.isEmpty() ? client.address() : instance;
+        CharSequence name = application.isEmpty() ? address : RolloutText.CANARY_HOST.of(application, address);
         return client.user().isEmpty()
                 ? RolloutText.CANARY.of(name, client.id(), detail)
                 : RolloutText.CANARY_OF_USER.of(name, client.id(), client.user(), detail);

@@ -19,7 +19,6 @@ import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
-import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.RolloutText;
@@ -49,7 +48,6 @@ public final class Rollouts {
     private final Observer observer;
     private final Prometheus prometheus;
     private final RolloutChecks checks;
-    private final RisingClock clock;
 
     public Rollouts(
             ConfigStore store,
@@ -58,8 +56,7 @@ public final class Rollouts {
             ConfigPublisher publisher,
             Observer observer,
             Prometheus prometheus,
-            RolloutChecks checks,
-            RisingClock clock) {
+            RolloutChecks checks) {
         this.store = store;
         this.contentReads = contentReads;
         this.secretChecks = secretChecks;
@@ -67,7 +64,6 @@ public final class Rollouts {
         this.observer = observer;
         this.prometheus = prometheus;
         this.checks = checks;
-        this.clock = clock;
     }
 
     /**
@@ -85,7 +81,7 @@ public final class Rollouts {
             long requestKey) {
         ConfigKey key = publish.key();
         Observation seen = observer.observe(key).join();
-        Progress first = CanarySelection.first(steps, excluded, seen, clock.nowMs());
+        Progress first = CanarySelection.first(steps, excluded, seen, checks.circumstances(null));
         ConfigEntry entry = store.configs().find(key);
         // If one runs, the log rejects this start or recognizes a repeated request.
         if (!criteria.failIf().isEmpty() && (entry == null || !entry.isRollingOut())) {

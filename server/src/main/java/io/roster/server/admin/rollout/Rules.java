@@ -37,7 +37,21 @@ final class Rules {
 
     /** How long a free place is kept for a starting client. A running one may be the next that a deployment stops. */
     static long reservedMs(Rollout rollout) {
-        return Math.min(RESTART_MS, rollout.step().timeMs());
+        return rollout.criteria().requiresStart()
+                ? RESTART_MS
+                : Math.min(RESTART_MS, rollout.step().timeMs());
+    }
+
+    /** How long an application may have only free places. The clients that could take one may be reconnecting. */
+    static long vacancyMs(Rollout rollout) {
+        return Math.max(RESTART_MS + RETURN_MS, rollout.step().timeMs());
+    }
+
+    /** How long a client must be healthy until its start has succeeded. Without an instance, nothing marks its end. */
+    static long provenStartMs(Place place, Rollout rollout) {
+        return Math.min(
+                place.services().isEmpty() ? RETURN_MS : MOMENT_MS,
+                rollout.step().timeMs());
     }
 
     /** How long a client must be healthy until its stop is no early one. A deployment does not stop a successor. */

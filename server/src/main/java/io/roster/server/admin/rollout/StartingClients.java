@@ -126,6 +126,7 @@ public final class StartingClients {
                 client,
                 1,
                 like.application(),
+                "",
                 like.services(),
                 List.of(),
                 nowMs,

@@ -48,4 +48,9 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     public boolean hasStartedEmpty() {
         return next.hasStartedEmpty();
     }
+
+    @Override
+    public boolean hasOlderMember() {
+        return next.hasOlderMember();
+    }
 }

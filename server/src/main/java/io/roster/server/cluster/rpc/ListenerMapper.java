@@ -31,6 +31,7 @@ public final class ListenerMapper {
                 .setGray(listener.gray())
                 .setCurrent(listener.isCurrent())
                 .setAbsent(listener.isAbsent())
+                .setWithoutSecrets(listener.isWithoutSecrets())
                 .build();
     }
 
@@ -91,7 +92,8 @@ public final class ListenerMapper {
                 sent.getMd5(),
                 sent.getGray(),
                 sent.getCurrent(),
-                sent.getAbsent());
+                sent.getAbsent(),
+                sent.getWithoutSecrets());
     }
 
     public static ListenerEndings.Ending ending(ObservedListeners.Ending sent) {

@@ -6,6 +6,7 @@ import io.roster.proto.storage.v1.StoredExclusion;
 import io.roster.proto.storage.v1.StoredFailure;
 import io.roster.proto.storage.v1.StoredIdentity;
 import io.roster.proto.storage.v1.StoredOutcome;
+import io.roster.proto.storage.v1.StoredParticipant;
 import io.roster.proto.storage.v1.StoredPlace;
 import io.roster.proto.storage.v1.StoredPlaceTaking;
 import io.roster.proto.storage.v1.StoredProgress;
@@ -14,9 +15,11 @@ import io.roster.proto.storage.v1.StoredRolloutMigration;
 import io.roster.proto.storage.v1.StoredRolloutStart;
 import io.roster.proto.storage.v1.StoredRolloutUpdate;
 import io.roster.proto.storage.v1.StoredSentence;
+import io.roster.server.config.Application;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Steps;
@@ -37,6 +40,7 @@ final class RolloutMapper {
                 .setSteps(start.steps().text())
                 .setFailIf(start.criteria().failIf())
                 .setDeadlineMs(start.criteria().deadlineMs())
+                .setRequireStart(start.criteria().requiresStart())
                 .setProgress(stored(start.progress()))
                 .build();
     }
@@ -48,7 +52,7 @@ final class RolloutMapper {
                 publish.content(),
                 publish.attributes(),
                 steps(stored.getSteps()),
-                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs()),
+                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs(), stored.getRequireStart()),
                 progress(stored.getProgress()),
                 publish.condition(),
                 publish.change());
@@ -114,6 +118,7 @@ final class RolloutMapper {
                 .setSteps(rollout.steps().text())
                 .setFailIf(rollout.criteria().failIf())
                 .setDeadlineMs(rollout.criteria().deadlineMs())
+                .setRequireStart(rollout.criteria().requiresStart())
                 .setSerial(rollout.serial())
                 .setProgress(stored(rollout.progress()));
         if (rollout.outcome() != null) {
@@ -136,7 +141,7 @@ final class RolloutMapper {
                         : ConfigMapper.inForce(history, stored.getVersion().getRevision()),
                 stored.getBaseRevision(),
                 steps,
-                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs()),
+                new Rollout.Criteria(stored.getFailIf(), stored.getDeadlineMs(), stored.getRequireStart()),
                 stored.getSerial(),
                 progress,
                 stored.hasOutcome() ? outcome(stored.getOutcome()) : null);
@@ -157,12 +162,14 @@ final class RolloutMapper {
                 .setStepMs(progress.stepMs())
                 .setStops(progress.stops());
         progress.places().forEach(place -> stored.addPlaces(stored(place)));
+        progress.participants().forEach(each -> stored.addParticipants(stored(each)));
         for (Rollout.Failure failure : progress.failures()) {
             StoredFailure.Builder each = failure.kind() == Rollout.Failure.Kind.STOPPED_EARLY
                     ? stored.addEarlyStopsBuilder()
                     : stored.addFailuresBuilder();
             each.setClient(stored(failure.client()))
                     .setApplication(failure.application())
+                    .setInstance(failure.instance())
                     .setKind(failure.kind().name())
                     .setDetail(failure.detail().text());
             if (!failure.detail().code().isEmpty()) {
@@ -170,7 +177,10 @@ final class RolloutMapper {
             }
         }
         for (Rollout.Exclusion exclusion : progress.exclusions()) {
-            stored.addExclusionsBuilder().setKind(exclusion.kind().name()).setValue(exclusion.value());
+            stored.addExclusionsBuilder()
+                    .setKind(exclusion.kind().name())
+                    .setValue(exclusion.value())
+                    .setOfApplication(exclusion.kind() == Rollout.Exclusion.Kind.APP);
         }
         if (progress.pause() != null) {
             stored.setPause(ConfigMapper.stored(progress.pause()));
@@ -185,6 +195,9 @@ final class RolloutMapper {
                 stored.getStepMs(),
                 stored.getStops(),
                 stored.getPlacesList().stream().map(RolloutMapper::place).toList(),
+                stored.getParticipantsList().stream()
+                        .map(RolloutMapper::participant)
+                        .toList(),
                 Stream.concat(stored.getFailuresList().stream(), stored.getEarlyStopsList().stream())
                         .map(RolloutMapper::failure)
                         .toList(),
@@ -199,6 +212,7 @@ final class RolloutMapper {
                 .setClient(stored(place.client()))
                 .setSize(place.size())
                 .setApplication(place.application())
+                .setInstance(place.instance())
                 .addAllServices(place.services())
                 .addAllSessions(place.sessions())
                 .setChosenMs(place.chosenMs())
@@ -212,6 +226,7 @@ final class RolloutMapper {
                 identity(stored.getClient()),
                 stored.getSize(),
                 stored.getApplication(),
+                stored.getInstance(),
                 stored.getServicesList(),
                 stored.getSessionsList(),
                 stored.getChosenMs(),
@@ -221,10 +236,35 @@ final class RolloutMapper {
                         .collect(Collectors.toSet()));
     }
 
+    private static StoredParticipant stored(Participant participant) {
+        return StoredParticipant.newBuilder()
+                .setNamespace(participant.application().namespace())
+                .setName(participant.application().name())
+                .setUser(participant.application().user())
+                .setRole(participant.role().name())
+                .setClients(participant.clients())
+                .setFirstRunMs(participant.firstRunMs())
+                .addAllMarks(
+                        participant.marks().stream().map(Participant.Mark::name).toList())
+                .build();
+    }
+
+    private static Participant participant(StoredParticipant stored) {
+        return new Participant(
+                new Application(stored.getNamespace(), stored.getName(), stored.getUser()),
+                StoredMapper.constant(Participant.Role.class, stored.getRole()),
+                stored.getClients(),
+                stored.getFirstRunMs(),
+                stored.getMarksList().stream()
+                        .map(mark -> StoredMapper.constant(Participant.Mark.class, mark))
+                        .collect(Collectors.toSet()));
+    }
+
     private static Rollout.Failure failure(StoredFailure stored) {
         return new Rollout.Failure(
                 identity(stored.getClient()),
                 stored.getApplication(),
+                stored.getInstance(),
                 StoredMapper.constant(Rollout.Failure.Kind.class, stored.getKind()),
                 sentence(stored.getDetail(), stored.getCodedDetail()));
     }

@@ -17,7 +17,6 @@ import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.text.Sentence;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +62,7 @@ class JudgeTest {
         site.launch(kind("pay", Library.NACOS, Reaction.CRASHES), 10);
         start("");
         site.restartServer(3_000);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the only chosen client of pay failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
@@ -94,14 +93,14 @@ class JudgeTest {
         site = new SimulatedSite(contents, 3, new Random(1));
         start(CART, 6, "5%:20s,100%:20s");
         site.restartServer(100 * MINUTE);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("6 of 6", "no response from server-");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("6 of 6", "no response from server-");
     }
 
     @Test
     void aSmallApplicationIsReachedEarlyAndJudgedAlone() {
         site.launch(kind("pay", Library.NACOS, Reaction.CRASHES), 2);
         start(WEB, 48, "2%:2s,25%:2s,100%:12s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, the only chosen client of pay failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 2 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
@@ -109,7 +108,7 @@ class JudgeTest {
     void anEmptiedServiceIsNamed() {
         site.launch(new Kind("pay", Library.NACOS, true, Reaction.EXITS, 8_000, Supervisor.NONE), 2);
         start(WEB, 18, "100%:12s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("leaves DEFAULT_GROUP/pay without a healthy instance");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("leaves DEFAULT_GROUP/pay without a healthy instance");
     }
 
     @Test
@@ -125,7 +124,7 @@ class JudgeTest {
         site.advance(5_000);
 
         assertThat(site.reached()).isEmpty();
-        assertThat(end(Outcome.Kind.ROLLED_BACK))
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK))
                 .contains("8 of 8 chosen clients of pool failed", "without a graceful shutdown");
     }
 
@@ -136,7 +135,7 @@ class JudgeTest {
         site.stop(chosen, End.BROKEN);
         site.stop(site.clients.get(0), End.BROKEN);
 
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("the only chosen client of cart failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("the only chosen client of cart failed");
     }
 
     @ParameterizedTest
@@ -144,7 +143,7 @@ class JudgeTest {
     void oneCrashOnReloadRollsItBack(Library library, Supervisor supervisor) {
         site.launch(new Kind("pay", library, true, Reaction.CRASHES_ON_RELOAD, 0, supervisor), 10);
         start("10%:8s,50%:8s,100%:8s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 10 %, the only chosen client of pay failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 10 %, the only chosen client of pay failed");
         assertThat(site.victims).hasSize(1);
     }
 
@@ -159,7 +158,7 @@ class JudgeTest {
         site.advance(SimulatedSite.TICK_MS);
 
         assertThat(site.reached()).hasSize(1);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, the only chosen client of pay failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 25 %, the only chosen client of pay failed");
     }
 
     @ParameterizedTest
@@ -169,7 +168,7 @@ class JudgeTest {
             site = new SimulatedSite(contents, 1, new Random(1));
             site.launch(new Kind("worker", library, false, Reaction.EXITS, delayMs, supervisor), 20);
             start("5%:1m,100%:1m");
-            assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %", "stopped soon after it got the content");
+            assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %", "stopped soon after it got the content");
             assertThat(site.victims).hasSize(delayMs == 0 ? 2 : 3);
         }
     }
@@ -184,7 +183,7 @@ class JudgeTest {
         site.checkIntervalMs = 20_000;
         site.launch(new Kind("worker", Library.NACOS, false, Reaction.CRASHES, 0, Supervisor.SAME_ADDRESS), 3);
         start("");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("crashed, and a new process took its place");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("crashed, and a new process took its place");
     }
 
     @Test
@@ -209,7 +208,8 @@ class JudgeTest {
         site.stop(chosen, End.BROKEN);
         site.launch(CART, chosen.address);
 
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains(chosen.identity().id());
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK))
+                .contains(chosen.identity().id());
     }
 
     @Test
@@ -226,19 +226,19 @@ class JudgeTest {
 
     @Test
     void anOrderlyRestartFreesThePlaceForTheStartingProcess() {
-        site.launch(WEB, 2);
-        SimulatedClient chosen = start(CART, 18, "5%:1m,100%:1m");
+        site.launch(WEB, 1);
+        SimulatedClient chosen = start(CART, 19, "5%:1m,100%:1m");
         site.advance(50_000);
         site.stop(chosen, End.ORDERLY);
         site.advance(40_000);
-        assertThat(site.reason).contains("cart on " + chosen.address, "has stopped");
+        assertThat(site.reason).contains("cart at " + chosen.address + ":80", "has stopped");
         SimulatedClient successor = site.launch(CART, chosen.address);
         assertThat(successor.hasStartedWithIt).isTrue();
         site.advance(50_000);
         assertThat(site.reached()).containsExactly(successor);
-        assertThat(end(Outcome.Kind.PROMOTED))
+        assertThat(site.end(Outcome.Kind.PROMOTED))
                 .isEqualTo(
-                        "20 of 20 clients stayed healthy for 1m; 2 received the content without reporting that it was applied;"
+                        "20 of 20 clients stayed healthy for 1m; 1 received the content without reporting that it was applied;"
                                 + " 1 of the chosen clients shut down gracefully");
     }
 
@@ -249,7 +249,7 @@ class JudgeTest {
 
         site.stop(chosen, End.ORDERLY);
 
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("7 of 7").doesNotContain("tolerated");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("7 of 7").doesNotContain("tolerated");
     }
 
     @Test
@@ -258,11 +258,11 @@ class JudgeTest {
         SimulatedClient report = site.launch(job, site.newAddress());
         start(CART, 3, "100%:20s");
         site.stop(report, End.ORDERLY);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("3 of 3");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("3 of 3");
 
         site = new SimulatedSite(contents, 1, new Random(1));
         site.stop(start(job, 1, "100%:20s"), End.ORDERLY);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 5m", "has stopped");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 5m", "has stopped");
     }
 
     @Test
@@ -288,7 +288,7 @@ class JudgeTest {
 
         site.stop(chosen, End.BROKEN);
 
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("2 of 2").doesNotContain("tolerated");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("2 of 2").doesNotContain("tolerated");
     }
 
     @Test
@@ -296,7 +296,8 @@ class JudgeTest {
         SimulatedClient crashed = start(WEB, 10, "100%:1m");
         site.stop(crashed, End.BROKEN);
         site.launch(WEB, crashed.address);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("9 of 10", "tolerated failures: " + crashed.address, "crashed");
+        assertThat(site.end(Outcome.Kind.PROMOTED))
+                .contains("9 of 10", "tolerated failures: web at " + crashed.address, "crashed");
     }
 
     @Test
@@ -309,7 +310,7 @@ class JudgeTest {
 
         site.stop(site.reached().get(0), End.BROKEN);
 
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 100 %, 2 of 19 chosen clients of cart failed");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 100 %, 2 of 19 chosen clients of cart failed");
     }
 
     @Test
@@ -325,13 +326,13 @@ class JudgeTest {
             assertThat(site.rollout().progress().step())
                     .as("the timer starts again")
                     .isZero();
-            end(partitionMs < 90_000 ? Outcome.Kind.PROMOTED : Outcome.Kind.ROLLED_BACK);
+            site.end(partitionMs < 90_000 ? Outcome.Kind.PROMOTED : Outcome.Kind.ROLLED_BACK);
         }
     }
 
     @Test
     void theDeadlineSurvivesRestartsAndStopsInAPause() {
-        site.criteria = new Rollout.Criteria("", 4 * MINUTE);
+        site.criteria = new Rollout.Criteria("", 4 * MINUTE, false);
         start(new Kind("pay", Library.SDK, true, Reaction.REJECTS, 100 * MINUTE, Supervisor.NONE), 5, "5%:2s");
         site.advance(2 * MINUTE + 10_000);
         site.restartServer(3_000);
@@ -344,7 +345,7 @@ class JudgeTest {
         site.advance(MINUTE + 10_000);
 
         assertThat(site.rollout().isRunning()).isFalse();
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 4m", "has not reported");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("did not pass within 4m", "has not reported");
     }
 
     @ParameterizedTest
@@ -352,7 +353,7 @@ class JudgeTest {
     void aQueryWithoutAnAnswerPassesNoStep(Analysis.State state) {
         site.analysis = new Analysis(state, Sentence.of("no answer"));
         start(CART, 5, "5%:10s,100%:10s");
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the step did not pass within 5m: no answer");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %, the step did not pass within 5m: no answer");
     }
 
     @Test
@@ -376,7 +377,7 @@ class JudgeTest {
 
         SimulatedClient started = site.launch(pay, site.newAddress());
 
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("at 50 %", started.address);
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 50 %", started.address);
     }
 
     @Test
@@ -384,7 +385,7 @@ class JudgeTest {
         start(CART, 4, "50%:10s,100%:5s");
         site.advance(5_000);
         site.reached().forEach(client -> client.isDrained = true);
-        end(Outcome.Kind.PROMOTED);
+        site.end(Outcome.Kind.PROMOTED);
     }
 
     @Test
@@ -397,13 +398,13 @@ class JudgeTest {
         site.advance(40_000);
 
         assertThat(site.reached()).hasSize(2);
-        end(Outcome.Kind.PROMOTED);
+        site.end(Outcome.Kind.PROMOTED);
     }
 
     @Test
     void aRejectionNamesTheClientAndItsUser() {
         SimulatedClient chosen = start(kind("pay", Library.SDK, Reaction.REJECTS), 5, "");
-        assertThat(end(Outcome.Kind.ROLLED_BACK))
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK))
                 .contains(chosen.identity().id(), "user deployer", "rejected revision 2: port is no number");
     }
 
@@ -412,7 +413,7 @@ class JudgeTest {
         start(new Kind("pay", Library.SDK, true, Reaction.REJECTS, 5 * MINUTE, Supervisor.NONE), 5, "5%:2s");
         site.advance(4 * MINUTE);
         assertThat(site.reason).contains("has not reported");
-        end(Outcome.Kind.ROLLED_BACK);
+        site.end(Outcome.Kind.ROLLED_BACK);
     }
 
     @Test
@@ -421,7 +422,7 @@ class JudgeTest {
         broken.isHealthy = false;
         broken.state = Delivery.State.REJECTED;
         assertThat(start(CART, 1, "50%:10s,100%:10s")).isNotSameAs(broken);
-        end(Outcome.Kind.PROMOTED);
+        site.end(Outcome.Kind.PROMOTED);
     }
 
     @Test
@@ -431,12 +432,12 @@ class JudgeTest {
             site.restartProxy(1_000);
             site.advance(15_000);
         }
-        end(Outcome.Kind.PROMOTED);
+        site.end(Outcome.Kind.PROMOTED);
 
         site = new SimulatedSite(contents, 1, new Random(1));
         start(WEB, 5, "5%:1m,100%:1m");
         site.restartProxy(MINUTE);
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("has lost its connection");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("has lost its connection");
     }
 
     @Test
@@ -449,7 +450,7 @@ class JudgeTest {
         assertThat(site.reached()).containsExactly(chosen);
         site.update(progress -> progress.withPause(site.change()));
         chosen.isHealthy = false;
-        assertThat(end(Outcome.Kind.ROLLED_BACK)).contains("unhealthy instance " + chosen.address + ":80 of web");
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("unhealthy instance " + chosen.address + ":80 of web");
     }
 
     @Test
@@ -459,7 +460,7 @@ class JudgeTest {
         site.exclude(chosen.identity());
         site.advance(2_000);
         assertThat(site.reached()).hasSize(1).doesNotContain(chosen);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("4 of 4");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("4 of 4");
     }
 
     @Test
@@ -471,7 +472,7 @@ class JudgeTest {
                 .hasMessageContaining("3 clients cannot be told apart, so a step of 5 %");
         start(WEB, 1, "50%:10s,100%:10s");
         assertThat(site.reached()).hasSize(1);
-        assertThat(end(Outcome.Kind.PROMOTED)).contains("4 of 4");
+        assertThat(site.end(Outcome.Kind.PROMOTED)).contains("4 of 4");
     }
 
     @Test
@@ -496,12 +497,5 @@ class JudgeTest {
     private void start(String steps) {
         site.start(steps);
         site.advance(SimulatedSite.TICK_MS);
-    }
-
-    private String end(Outcome.Kind expected) {
-        site.advance(10 * MINUTE);
-        Outcome outcome = Objects.requireNonNull(site.rollout().outcome(), site.reason);
-        assertThat(outcome.kind()).as(outcome.text().text()).isEqualTo(expected);
-        return outcome.text().text();
     }
 }

@@ -74,7 +74,7 @@ class QueryTest {
 
     private void chosen(String address, String... instances) {
         ListenerIdentity client = unchosen(address, instances);
-        places.add(new Place(client, 1, "orders", List.of(), List.of(), 0, Place.Presence.PRESENT, Set.of()));
+        places.add(new Place(client, 1, "orders", "", List.of(), List.of(), 0, Place.Presence.PRESENT, Set.of()));
     }
 
     private ListenerIdentity unchosen(String address, String... instances) {
@@ -84,6 +84,7 @@ class QueryTest {
                 client,
                 new ListenerSession(client.process(), 0, false),
                 true,
+                false,
                 Delivery.unreported(1),
                 Stream.of(instances)
                         .map(each -> new Instance(service, each, "orders", true, false))

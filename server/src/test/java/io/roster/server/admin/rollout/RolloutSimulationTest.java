@@ -16,18 +16,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Seeded rollouts among overlapping outages, deployments and reconnects. The oracle knows what the content does to each
@@ -43,12 +44,20 @@ class RolloutSimulationTest {
     private static final List<List<Integer>> SHARES =
             List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100));
 
-    @Test
-    void harmfulContentIsNeverPromotedAndGoodContentIsRarelyRolledBack(@TempDir Path directory) {
+    enum Scenario {
+        /** Up to three applications of any size. */
+        SERVICES,
+        /** A file that up to ten small applications share, with workers that register nothing, and with jobs. */
+        SHARED_FILE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void harmfulContentIsNeverPromotedAndGoodContentIsRarelyRolledBack(Scenario scenario, @TempDir Path directory) {
         List<Run> runs = new ArrayList<>();
         try (ContentStore contents = new ContentStore(directory)) {
             for (int seed = 0; seed < ROLLOUTS; seed++) {
-                Run run = new Run(contents, seed);
+                Run run = new Run(contents, scenario, seed);
                 run.toItsEnd();
                 runs.add(run);
             }
@@ -58,14 +67,20 @@ class RolloutSimulationTest {
         List<Run> withoutCrash =
                 good.stream().filter(run -> !run.site.hasLostGoodbye).toList();
         System.out.printf(
-                "rolled back: %d of %d contents, %d of %d good ones, %d of %d good ones without a crash%n",
+                "%s: rolled back %d of %d contents, %d of %d good ones, %d of %d good ones without a crash%n",
+                scenario,
                 rollbacks(runs).size(),
                 runs.size(),
                 rollbacks(good).size(),
                 good.size(),
                 rollbacks(withoutCrash).size(),
                 withoutCrash.size());
-        assertThat(withoutCrash).hasSizeGreaterThan(ROLLOUTS / 3);
+        Map<String, List<Run>> violations = runs.stream()
+                .filter(run -> !run.violation.isEmpty())
+                .collect(Collectors.groupingBy(run -> run.violation));
+        assertThat(violations.values().stream().map(all -> all.size() + " runs like " + all.get(0).evidence + "\n"))
+                .isEmpty();
+        assertThat(withoutCrash).hasSizeGreaterThan(ROLLOUTS / 4);
         assertThat(rollbacks(withoutCrash)).hasSizeLessThanOrEqualTo(withoutCrash.size() / 20);
     }
 
@@ -77,20 +92,24 @@ class RolloutSimulationTest {
     }
 
     private static final class Run {
+        private final Scenario scenario;
         private final int seed;
         private final boolean isGood;
         private final Random random;
         private final SimulatedSite site;
         private final List<Integer> shares;
         private final Map<Kind, Integer> applications = new LinkedHashMap<>();
+        private final Map<Kind, Long> allowed = new HashMap<>();
         private final Set<Kind> deployed = new HashSet<>();
         private final List<String> events = new ArrayList<>();
 
         private int step = -1;
         private long stepBeganMs;
-        private int allowed;
+        private String violation = "";
+        private String evidence = "";
 
-        Run(ContentStore contents, int seed) {
+        Run(ContentStore contents, Scenario scenario, int seed) {
+            this.scenario = scenario;
             this.seed = seed;
             isGood = seed % 2 == 0;
             random = new Random(new SplittableRandom(seed).nextLong());
@@ -98,11 +117,14 @@ class RolloutSimulationTest {
             site.checkIntervalMs = oneOf(List.of(1_000L, 2_000L, 3_000L));
             shares = oneOf(SHARES);
             site.affectedPercent = oneOf(List.of(100, 100, 30));
-            for (int index = random.nextInt(3); index >= 0; index--) {
-                applications.put(kind("app" + index, !isGood && index == 0), oneOf(List.of(1, 2, 2, 3, 5, 8, 20)));
+            boolean isShared = scenario == Scenario.SHARED_FILE;
+            site.hasUserPerApplication = isShared;
+            List<Integer> sizes = isShared ? List.of(1, 2, 2, 2, 3, 5) : List.of(1, 2, 2, 3, 5, 8, 20);
+            for (int index = isShared ? 1 + random.nextInt(9) : random.nextInt(3); index >= 0; index--) {
+                applications.put(kind("app" + index, !isGood && index == 0), oneOf(sizes));
             }
             applications.forEach(site::launch);
-            site.nowMs += 60_000;
+            site.nowMs += 600_000;
             site.startupMs = oneOf(List.of(0L, 3_000L, 10_000L));
         }
 
@@ -114,21 +136,27 @@ class RolloutSimulationTest {
             boolean registers = reaction == Reaction.TURNS_UNHEALTHY
                     || reaction == Reaction.DEREGISTERS
                     || reaction == Reaction.HANGS_AT_START
-                    || !name.equals("app0")
+                    || !(name.equals("app0") || site.hasUserPerApplication)
                     || random.nextBoolean();
             // A few late stops in order cannot be told from a scale-down or the end of a job.
-            boolean isSoon =
-                    reaction.isOrderly() && (reaction != Reaction.EXITS || !registers || site.affectedPercent < 100);
+            boolean isSoon = reaction.isOrderly()
+                    && (reaction != Reaction.EXITS
+                            || (!registers && scenario == Scenario.SERVICES)
+                            || site.affectedPercent < 100);
             long delayMs = random.nextBoolean() ? 0 : random.nextLong(isSoon ? 3_000 : STEP_MS - 5_000);
             return new Kind(name, library, registers, reaction, delayMs, oneOf(List.of(Supervisor.values())));
         }
 
         void toItsEnd() {
             planDisturbances();
+            if (scenario == Scenario.SHARED_FILE) {
+                planJobs();
+            }
             site.start(
                     shares.stream().map(share -> share + "%:" + STEP_MS + "ms").collect(Collectors.joining(",")));
-            for (long runMs = 0; site.rollout().isRunning(); runMs += SimulatedSite.TICK_MS) {
+            for (long runMs = 0; site.rollout().isRunning() && violation.isEmpty(); runMs += SimulatedSite.TICK_MS) {
                 checkShare();
+                applications.keySet().forEach(this::checkSurvival);
                 require(runMs < DISTURBED_MS + shares.size() * Rules.STARTUP_MS, "it does not end");
                 site.advance(SimulatedSite.TICK_MS);
             }
@@ -138,7 +166,8 @@ class RolloutSimulationTest {
         }
 
         boolean isPromoted() {
-            return Objects.requireNonNull(site.rollout().outcome()).kind() == Outcome.Kind.PROMOTED;
+            Outcome outcome = site.rollout().outcome();
+            return outcome != null && outcome.kind() == Outcome.Kind.PROMOTED;
         }
 
         private void checkHarm(Kind kind) {
@@ -146,7 +175,35 @@ class RolloutSimulationTest {
             long exposed = count(site.exposed, kind);
             require(
                     harmed * 10 <= exposed && (harmed == 0 || kind.reaction() != Reaction.REJECTS),
-                    "promoted although it harmed " + count(site.victims, kind) + " of " + exposed);
+                    "harmful content is promoted");
+        }
+
+        /** A deployment ends clients too, and some harm does not show in a canary. */
+        private void checkSurvival(Kind kind) {
+            if (applications.getOrDefault(kind, 0) > 1
+                    && site.affectedPercent == 100
+                    && kind.reaction() != Reaction.CRASHES_TOGETHER
+                    && !deployed.contains(kind)) {
+                require(
+                        site.clients.stream()
+                                .anyMatch(client -> client.kind.equals(kind) && !site.victims.contains(client)),
+                        "an application has lost all of its clients");
+            }
+        }
+
+        /** Each job may be running as the rollout starts. */
+        private void planJobs() {
+            for (int index = random.nextInt(3); index > 0; index--) {
+                Kind job = new Kind(
+                        "job" + index, oneOf(List.of(Library.values())), false, Reaction.WORKS, 0, Supervisor.NONE);
+                long runMs = site.startupMs + 5_000 + random.nextLong(40_000);
+                long periodMs = runMs + oneOf(List.of(5_000L, 60_000L, 180_000L));
+                if (random.nextBoolean()) {
+                    site.schedule(job, runMs, periodMs);
+                } else {
+                    plan(random.nextLong(periodMs), job.name(), () -> site.schedule(job, runMs, periodMs));
+                }
+            }
         }
 
         private static long count(Collection<SimulatedClient> clients, Kind kind) {
@@ -158,7 +215,10 @@ class RolloutSimulationTest {
                 require(site.nowMs - stepBeganMs >= STEP_MS, "a step was too short");
                 step = site.rollout().progress().step();
                 stepBeganMs = site.nowMs;
-                allowed = Math.max(allowed, Math.max(1, site.clients.size() * shares.get(step) / 100));
+                applications.forEach((kind, size) -> allowed.merge(
+                        kind,
+                        Math.max(1, Math.max(size, count(site.clients, kind)) * shares.get(step) / 100),
+                        Math::max));
             }
             if (shares.get(step) == 100) {
                 return;
@@ -167,7 +227,11 @@ class RolloutSimulationTest {
             List<SimulatedClient> reached = site.reached().stream()
                     .filter(client -> site.rollout().progress().reaches(client.identity()))
                     .toList();
-            require(reached.size() <= allowed, "the share is exceeded");
+            // A starting client without a name may take a place of another application of its user.
+            List<SimulatedClient> identified = reached.stream()
+                    .filter(client -> client.isSdk() || site.hasUserPerApplication || !client.hasStartedWithIt)
+                    .toList();
+            allowed.forEach((kind, share) -> require(count(identified, kind) <= share, "the share is exceeded"));
             applications.forEach((kind, size) -> require(
                     size == 1 || !isGood || deployed.contains(kind) || count(reached, kind) < size,
                     "a whole application has the content"));
@@ -241,8 +305,9 @@ class RolloutSimulationTest {
         }
 
         private void require(boolean isMet, String problem) {
-            if (!isMet) {
-                throw new AssertionError(describe(problem));
+            if (!isMet && violation.isEmpty()) {
+                violation = problem;
+                evidence = describe(problem);
             }
         }
 

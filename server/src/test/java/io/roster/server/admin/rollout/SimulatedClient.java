@@ -80,6 +80,7 @@ final class SimulatedClient {
     boolean hasNewContent;
     boolean hasStartedWithIt;
     boolean isImmune;
+    boolean isWithoutSecrets;
 
     /** Until then it has no instance, and a Nacos client has only read the content. */
     long readyAtMs;
@@ -90,12 +91,12 @@ final class SimulatedClient {
     boolean isRegistered;
     Delivery.State state = Delivery.State.DELIVERED;
 
-    SimulatedClient(Kind kind, String address, int number) {
+    SimulatedClient(Kind kind, String address, int number, String user) {
         this.kind = kind;
         this.address = address;
         // All connect through one proxy.
         client = new ConfigClient(
-                "deployer",
+                user,
                 isSdk() ? kind.name() : "",
                 new ClientHosts("127.0.0.1", address),
                 isSdk() ? "process-" + number : "",
@@ -135,6 +136,7 @@ final class SimulatedClient {
                 identity(),
                 Objects.requireNonNull(session),
                 true,
+                isWithoutSecrets,
                 delivery(),
                 isRegistered ? List.of(instance) : List.of());
     }

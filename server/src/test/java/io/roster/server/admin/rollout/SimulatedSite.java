@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.SimulatedClient.Reaction;
 import io.roster.server.config.ConfigAttributes;
@@ -23,6 +25,7 @@ import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
 import io.roster.server.core.model.Budget;
 import io.roster.server.storage.format.ConfigMapper;
+import io.roster.server.storage.format.FormatVersions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,6 +69,10 @@ final class SimulatedSite {
     /** Whether a chosen process has ended without a connection, which counts as a crash. */
     boolean hasLostGoodbye;
 
+    boolean hasSealedValues;
+    boolean hasUserPerApplication;
+    boolean hasOlderMember;
+    boolean needsRestart;
     long startupMs;
     Rollout.Criteria criteria = Rollout.Criteria.DEFAULT;
     Analysis analysis = Analysis.PASSED;
@@ -107,13 +114,21 @@ final class SimulatedSite {
     }
 
     SimulatedClient launch(SimulatedClient.Kind kind, String address) {
-        SimulatedClient client = new SimulatedClient(kind, address, ++ids);
+        SimulatedClient client =
+                new SimulatedClient(kind, address, ++ids, hasUserPerApplication ? kind.name() : "deployer");
         client.isImmune = random.nextInt(100) >= affectedPercent;
         client.readyAtMs = nowMs + startupMs;
         clients.add(client);
         connect(client);
         becomeReady(client);
         return client;
+    }
+
+    /** Runs a job now, and again after each period. */
+    void schedule(SimulatedClient.Kind job, long runMs, long periodMs) {
+        SimulatedClient run = launch(job, newAddress());
+        after(runMs, () -> stop(run, End.ORDERLY));
+        after(periodMs, () -> schedule(job, runMs, periodMs));
     }
 
     String newAddress() {
@@ -185,7 +200,7 @@ final class SimulatedSite {
                 ConfigAttributes.Patch.NONE,
                 steps,
                 criteria,
-                CanarySelection.first(steps, List.of(), observe(), nowMs),
+                CanarySelection.first(steps, List.of(), observe(), now()),
                 ConfigCommand.Condition.NONE,
                 change()));
     }
@@ -196,8 +211,12 @@ final class SimulatedSite {
     }
 
     void exclude(ListenerIdentity client) {
+        exclude(new Exclusion(Exclusion.Kind.CLIENT, client.id()));
+    }
+
+    void exclude(Exclusion exclusion) {
         List<Exclusion> exclusions = new ArrayList<>(rollout().progress().exclusions());
-        exclusions.add(new Exclusion(Exclusion.Kind.CLIENT, client.id()));
+        exclusions.add(exclusion);
         update(progress -> progress.withExclusions(exclusions));
     }
 
@@ -235,6 +254,14 @@ final class SimulatedSite {
         }
     }
 
+    /** Runs the rollout to the expected end, and returns its reason. */
+    String end(Rollout.Outcome.Kind expected) {
+        advance(600_000);
+        Rollout.Outcome outcome = Objects.requireNonNull(rollout().outcome(), reason);
+        assertThat(outcome.kind()).as(outcome.text().text()).isEqualTo(expected);
+        return outcome.text().text();
+    }
+
     ConfigChange change() {
         return new ConfigChange("operator", "", "", nowMs);
     }
@@ -269,7 +296,9 @@ final class SimulatedSite {
 
     private void receive(SimulatedClient client) {
         if (client.state == Delivery.State.PENDING && client.reaction() != Reaction.REJECTS) {
-            client.state = Delivery.State.APPLIED;
+            client.state = client.hasNewContent && needsRestart && !client.hasStartedWithIt
+                    ? Delivery.State.NEEDS_RESTART
+                    : Delivery.State.APPLIED;
         }
         if (client.isListening() && isReachable(members.get(client.member))) {
             deliver(client);
@@ -347,7 +376,7 @@ final class SimulatedSite {
                 member.timers = Verdict.Timers.NONE;
                 continue;
             }
-            Verdict verdict = Judge.check(rollout, seen, analysis, member.timers, checkIntervalMs, nowMs);
+            Verdict verdict = Judge.check(rollout, seen, analysis, member.timers, checkIntervalMs, now());
             member.timers = verdict.timers();
             member.mayExpose = verdict.mayExpose();
             member.seen =
@@ -389,7 +418,15 @@ final class SimulatedSite {
     }
 
     private void execute(ConfigCommand command) {
-        state.apply(ConfigMapper.command(ConfigMapper.stored(command, HistoryLimits.DEFAULT)), HistoryLimits.DEFAULT);
+        var stored = ConfigMapper.stored(command, HistoryLimits.DEFAULT);
+        if (hasOlderMember) {
+            assertThat(FormatVersions.KNOWN.of(stored)).isLessThanOrEqualTo(FormatVersions.OLDEST_MEMBER);
+        }
+        state.apply(ConfigMapper.command(stored), HistoryLimits.DEFAULT);
+    }
+
+    private Circumstances now() {
+        return new Circumstances(hasSealedValues, hasOlderMember, nowMs);
     }
 
     private ConfigEntry entry() {

@@ -86,7 +86,7 @@ class ObservedListenersTest extends Sites {
         Rollout running = Objects.requireNonNull(
                 configs.store.configs().rollingOut().get(0).runningRollout());
         List<Place> places = Stream.of(clients)
-                .map(each -> new Place(each, 1, "", List.of(), List.of(), 0, Place.Presence.PRESENT, Set.of()))
+                .map(each -> new Place(each, 1, "", "", List.of(), List.of(), 0, Place.Presence.PRESENT, Set.of()))
                 .toList();
         configs.store
                 .execute(new ConfigCommand.UpdateRollout(

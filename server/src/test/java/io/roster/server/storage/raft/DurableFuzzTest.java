@@ -98,7 +98,7 @@ class DurableFuzzTest {
                                     new byte[] {'a'},
                                     ConfigAttributes.Patch.NONE,
                                     Steps.of(""),
-                                    new Rollout.Criteria("up == 0", 1),
+                                    new Rollout.Criteria("up == 0", 1, true),
                                     Rollout.Progress.NONE.withPause(CHANGE),
                                     ConfigCommand.Condition.NONE,
                                     CHANGE),

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.client.ClientHosts;
+import io.roster.server.config.Application;
 import io.roster.server.config.ConfigAttribute;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
@@ -24,6 +25,7 @@ import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Ownership;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Place.Presence;
 import io.roster.server.config.ReleasedRollouts;
@@ -264,18 +266,26 @@ class DurableRolloutsTest {
                 60_000,
                 3,
                 List.of(place(DB, CHOSEN, Presence.BROKEN).with(Place.Mark.SETTLED)),
+                List.of(new Participant(
+                        new Application("pr", "", "eve"),
+                        Participant.Role.LONE,
+                        1,
+                        9_000,
+                        Set.of(Participant.Mark.REACHED))),
                 List.of(
                         new Failure(
                                 OTHER.identity("pr"),
                                 "billing",
+                                "127.0.0.5:80",
                                 Failure.Kind.STOPPED_EARLY,
                                 RolloutText.CANARY_STOPPED_EARLY.of()),
                         new Failure(
                                 OTHER.identity("pr"),
                                 "billing",
+                                "127.0.0.5:80",
                                 Failure.Kind.CRASHED,
                                 RolloutText.CANARY_CRASHED.of())),
-                List.of(new Exclusion(Exclusion.Kind.USER, "eve")),
+                List.of(new Exclusion(Exclusion.Kind.USER, "eve"), new Exclusion(Exclusion.Kind.APP, "report")),
                 change("lunch"));
         update(progress);
         nowMs += 2 * LIMITS.ageMs();
@@ -459,6 +469,7 @@ class DurableRolloutsTest {
                 client.identity(key.namespace()),
                 1,
                 "billing",
+                "",
                 List.of("invoices"),
                 List.of("s1"),
                 500,

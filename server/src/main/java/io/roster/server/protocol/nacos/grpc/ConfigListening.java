@@ -327,7 +327,8 @@ final class ConfigListening implements ListeningClients.Waiter {
     public ListeningClient describe(ConfigKey key, String md5) {
         ResolvedConfig wanted = parts.store().configs().resolve(key, client);
         String stored = parts.delivery().storedMd5(caller, wanted, md5);
-        return ListeningClient.of(client, port, Objects.requireNonNull(session), wanted, stored, false);
+        return ListeningClient.of(client, port, Objects.requireNonNull(session), wanted, stored, false)
+                .withSecrets(parts.delivery().decryptsFor(caller, wanted.entry()));
     }
 
     @Override

@@ -86,7 +86,8 @@ final class WatchListener {
                 isCurrent ? wanted.md5() : "",
                 wanted.gray(),
                 isCurrent,
-                false);
+                false,
+                !secrets.decrypts(wanted));
     }
 
     /** The configurations whose last sent version the caller has rejected. */

@@ -249,7 +249,8 @@ public final class ConfigPolls {
             ListenerSession session = new ListenerSession("", readMs == null ? 0 : readMs, readMs == null);
             ResolvedConfig wanted = store.configs().resolve(key, client);
             String stored = delivery.storedMd5(caller, wanted, md5);
-            return ListeningClient.of(client, 0, session, wanted, stored, isAbsent());
+            return ListeningClient.of(client, 0, session, wanted, stored, isAbsent())
+                    .withSecrets(delivery.decryptsFor(caller, wanted.entry()));
         }
     }
 
