@@ -62,6 +62,7 @@ record Departure(List<Ending> endings, boolean isRestarted) {
                     && group != null
                     && !group.isResumed()
                     && group.sessions().equals(place.sessions())
+                    && place.sessions().stream().allMatch(PollSessions::isPoll)
                     && group.sinceMs() > sinceMs;
             return new Departure(endings, isRestarted || hasReadAgain);
         }

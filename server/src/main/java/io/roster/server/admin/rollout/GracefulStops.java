@@ -10,7 +10,7 @@ import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Rollout;
 
 /** Decides whether the content may have caused the graceful stop of a client that had it. Serves one check. */
-record GracefulStops(Rollout rollout, Participants participants, Failures failures) {
+record GracefulStops(Rollout rollout, Fleet fleet, Participants participants, Failures failures) {
 
     /**
      * Records what the stop means.
@@ -54,10 +54,15 @@ record GracefulStops(Rollout rollout, Participants participants, Failures failur
         };
     }
 
-    /** A process that has reconnected may have any age. */
-    private static long ageMs(Ending ending) {
-        return ending.session().isResumed()
-                ? Long.MAX_VALUE
-                : Math.max(1, ending.atMs() - ending.session().sinceMs());
+    /** A process whose first connection is unknown may have any age. */
+    private long ageMs(Ending ending) {
+        return fleet.endingsOf(ending.client()).stream()
+                .map(Ending::session)
+                .filter(session -> !session.isResumed())
+                .mapToLong(session -> ending.atMs() - session.sinceMs())
+                .filter(ageMs -> ageMs >= 0)
+                .map(ageMs -> Math.max(1, ageMs))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

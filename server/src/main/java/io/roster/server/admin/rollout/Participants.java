@@ -23,14 +23,22 @@ final class Participants {
     private final Map<Application, Participant> all = new LinkedHashMap<>();
     private final Fleet fleet;
 
-    /** If none are stored, the present applications count as those of the start. */
+    /**
+     * If none are stored, the present applications count as those of the start. So does one with a client that has
+     * reconnected, which may have been away at that moment.
+     */
     Participants(Progress progress, Fleet fleet) {
         this.fleet = fleet;
         progress.participants().forEach(each -> all.put(each.application(), each));
-        if (all.isEmpty()) {
-            sizes(progress.places())
-                    .forEachEntry((application, clients) ->
-                            put(counted(of(application).with(Role.LONE), clients)));
+        boolean isFirstView = all.isEmpty();
+        sizes(progress.places()).forEachEntry((application, clients) -> {
+            boolean isUndecided =
+                    !all.containsKey(application) || of(application).role() == Role.LONE;
+            if (isUndecided && (isFirstView || fleet.of(application).stream().anyMatch(ClientGroup::isResumed))) {
+                put(counted(of(application).with(Role.LONE), clients));
+            }
+        });
+        if (isFirstView) {
             progress.places().forEach(this::onReached);
         }
     }

@@ -112,7 +112,7 @@ final class PlaceAssignment {
         }
         if (participant.mustPass()) {
             // Until a step has passed, the content may be what has ended the other clients.
-            return participant.has(Mark.PASSED) && (held == 0 || isLastStep);
+            return (participant.has(Mark.PASSED) || participant.clients() == 1) && (held == 0 || isLastStep);
         }
         return isLastStep || (held == 0 && (unchosen > 1 || !isTestedByLarger));
     }

@@ -112,7 +112,7 @@ record PlaceChecker(
             failures.countStops(gone);
             if (departure.had(rollout.revision())) {
                 participants.onReached(place);
-                new GracefulStops(rollout, participants, failures)
+                new GracefulStops(rollout, fleet, participants, failures)
                         .judge(place, gone, departure.last(), before == null ? 0 : before.heldMs());
             }
         } else if (departure.isRestarted()) {

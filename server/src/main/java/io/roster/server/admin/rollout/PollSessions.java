@@ -16,8 +16,14 @@ import java.util.Map;
  */
 final class PollSessions {
 
+    private static final String PREFIX = "poll-";
+
     private final Map<ListenerIdentity, Long> lastBrokenMs = new HashMap<>();
     private final Multiset<ListenerIdentity> polling = HashMultiset.create();
+
+    static boolean isPoll(String sessionId) {
+        return sessionId.startsWith(PREFIX);
+    }
 
     /** The session that has ended. Call this for all endings first, from the oldest on. */
     ListenerSession of(ListenerEndings.Ending ending) {
@@ -39,7 +45,7 @@ final class PollSessions {
         Long brokenMs = index == 0 ? lastBrokenMs.get(client) : null;
         long sinceMs = brokenMs == null ? 0 : brokenMs + 1;
         return new ListenerSession(
-                "poll-" + client.id() + '-' + index + '-' + sinceMs,
+                PREFIX + client.id() + '-' + index + '-' + sinceMs,
                 Math.max(sinceMs, reported.sinceMs()),
                 reported.isResumed());
     }

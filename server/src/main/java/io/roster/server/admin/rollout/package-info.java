@@ -9,7 +9,8 @@
  * <ol>
  *   <li>{@code Observer} asks all members for listeners, their reports and instances, and how former listeners ended.
  *   <li>{@code Judge}, a pure function, returns the next state or a reason to wait. {@code PlaceChecker} follows each
- *       {@code Place}, {@code Failures} counts, and {@code CanarySelection} chooses running clients.
+ *       {@code Place}, {@code Participants} remembers each application, {@code StepTally} counts
+ *       by application, and {@code CanarySelection} chooses running clients.
  *   <li>{@code RolloutChecks} stores the result by compare-and-set, so it takes effect once. Only timers stay in memory.
  * </ol>
  *

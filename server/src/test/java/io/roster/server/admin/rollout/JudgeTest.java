@@ -168,7 +168,9 @@ class JudgeTest {
             site = new SimulatedSite(contents, 1, new Random(1));
             site.launch(new Kind("worker", library, false, Reaction.EXITS, delayMs, supervisor), 20);
             start("5%:1m,100%:1m");
-            assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("at 5 %", "stopped soon after it got the content");
+            assertThat(site.end(Outcome.Kind.ROLLED_BACK))
+                    .startsWith("at 5 %")
+                    .containsAnyOf("stopped soon after it got the content", "exited while it was starting");
             assertThat(site.victims).hasSize(delayMs == 0 ? 2 : 3);
         }
     }
@@ -327,6 +329,15 @@ class JudgeTest {
                     .as("the timer starts again")
                     .isZero();
             site.end(partitionMs < 90_000 ? Outcome.Kind.PROMOTED : Outcome.Kind.ROLLED_BACK);
+        }
+    }
+
+    @Test
+    void aNacosClientThatKeepsItsConnectionThroughAPartitionHasNotCrashed() {
+        for (int seed = 0; seed < 5; seed++) {
+            site = new SimulatedSite(contents, 3, new Random(seed));
+            site.partition(start(WEB, 2, "5%:20s,100%:5s").member, 10_000);
+            site.end(Outcome.Kind.PROMOTED);
         }
     }
 
