@@ -171,7 +171,10 @@ class RolloutSimulationTest {
         }
 
         private void checkHarm(Kind kind) {
-            long harmed = count(site.victims, kind) - (kind.reaction().isOrderly() ? 1 : 0);
+            // A client that has deregistered, and that a deployment then stops, has shut down like any other.
+            boolean isOrderly =
+                    kind.reaction().isOrderly() || (kind.reaction() == Reaction.DEREGISTERS && deployed.contains(kind));
+            long harmed = count(site.victims, kind) - (isOrderly ? 1 : 0);
             long exposed = count(site.exposed, kind);
             require(
                     harmed * 10 <= exposed && (harmed == 0 || kind.reaction() != Reaction.REJECTS),
