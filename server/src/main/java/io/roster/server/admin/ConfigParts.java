@@ -23,10 +23,12 @@ import io.roster.server.admin.configs.ContentReads;
 import io.roster.server.admin.configs.DeliveryCall;
 import io.roster.server.admin.configs.ImportCall;
 import io.roster.server.admin.configs.KeysOfMembers;
+import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.configs.SyntaxLog;
+import io.roster.server.admin.rollout.InstanceFinder;
 import io.roster.server.admin.rollout.Observer;
 import io.roster.server.admin.rollout.Prometheus;
 import io.roster.server.admin.rollout.RolloutCalls;
@@ -75,6 +77,7 @@ public final class ConfigParts {
     public final StartingClients starting;
     public final Acknowledgements acknowledgements;
     public final Observer observer;
+    public final ListenerInstances.Finder listenerInstances;
     public final RolloutChecks rolloutChecks;
     public final Rollouts rollouts;
     public final SecretCalls secretCalls;
@@ -132,6 +135,7 @@ public final class ConfigParts {
 
         // Rollouts.
         observer = new Observer(store, listeners, registry, members, workers);
+        listenerInstances = new InstanceFinder(observer, searches);
         Prometheus prometheus = new Prometheus(settings, workers);
         rolloutChecks = new RolloutChecks(
                 store, secretChecks, observer, prometheus, registry, members, access.audit(), state, workers);

@@ -68,11 +68,12 @@ public final class Observer {
         return registry.stats().claims() / SCANNED_PER_MS;
     }
 
+    CompletableFuture<Answers<ObservedInstances>> instances(ObserveInstancesRequest request) {
+        return instances.askOthers(request).thenCombine(instances.askHere(request), Answers::withOwn);
+    }
+
     private CompletableFuture<Observation> addInstances(ObservationBuilder builder) {
-        ObserveInstancesRequest request = builder.request();
-        return instances
-                .askOthers(request)
-                .thenCombine(instances.askHere(request), Answers::withOwn)
+        return instances(builder.request())
                 .thenCompose(found -> lane.submit(() -> builder.build(found, goneMembers())));
     }
 

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.admin.configs;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import io.roster.proto.cluster.v1.ObservedInstance;
+import io.roster.server.config.ListenerIdentity;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.storage.format.StoredMapper;
+import io.roster.server.text.Text;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The instances that some listeners have registered, on any member. Immutable.
+ *
+ * @param byListener each list is sorted by application and address
+ * @param silentMembers the members whose instances are missing
+ */
+public record ListenerInstances(
+        ListMultimap<ListenerIdentity, ObservedInstance> byListener, List<String> silentMembers) {
+
+    public static final ListenerInstances NONE = new ListenerInstances(ImmutableListMultimap.of(), List.of());
+
+    /** Asks all members, each of which scans its registry. Needs no permission. Thread: any; does not block. */
+    @FunctionalInterface
+    public interface Finder {
+        CompletableFuture<ListenerInstances> find(Set<ListenerIdentity> listeners);
+    }
+
+    /** Without the instances of other services, such as those that a user may not read. */
+    public ListenerInstances only(Predicate<ServiceName> services) {
+        return new ListenerInstances(
+                ImmutableListMultimap.copyOf(Multimaps.filterValues(
+                        byListener, each -> services.test(StoredMapper.name(each.getService())))),
+                silentMembers);
+    }
+
+    /** The name that the listener reports, else that of its first instance, else empty. */
+    public String application(ListenerIdentity listener) {
+        List<ObservedInstance> own = byListener.get(listener);
+        return listener.app().isEmpty() && !own.isEmpty() ? own.get(0).getApplication() : listener.app();
+    }
+
+    /** The IP address and port of the listener's first instance. Without an instance, its host. */
+    public String address(ListenerIdentity listener) {
+        List<ObservedInstance> own = byListener.get(listener);
+        return own.isEmpty()
+                ? listener.address()
+                : Text.address(own.get(0).getIp(), own.get(0).getPort());
+    }
+
+    /** The name of the listener's process, such as {@code orders at 10.0.0.7:8080}. */
+    public String name(ListenerIdentity listener) {
+        String application = application(listener);
+        return application.isEmpty() ? address(listener) : application + " at " + address(listener);
+    }
+}
