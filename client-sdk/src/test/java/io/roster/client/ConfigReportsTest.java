@@ -125,6 +125,23 @@ final class ConfigReportsTest {
     }
 
     @Test
+    void aRestartThatARemovalNeedsIsReportedWithoutARevision() {
+        subscribe((AcknowledgingConfigListener)
+                (config, report) -> report.needsRestart(config.isEmpty() ? List.of("path") : List.of()));
+        push(1, "1");
+        onlyReport(1, "").confirm();
+
+        watches.getLast()
+                .events()
+                .onNext(ConfigEvent.newBuilder()
+                        .setRevision(2)
+                        .setConfig(Configuration.newBuilder().setRevision(2).setRemoved(true))
+                        .build());
+
+        assertThat(onlyReport(0, "").request().getRestartPropertiesList()).containsExactly("path");
+    }
+
+    @Test
     void thePropertiesThatNeedARestartAreThoseOfAllListeners() {
         Deque<Acknowledgement> open = new ArrayDeque<>();
         subscribe(

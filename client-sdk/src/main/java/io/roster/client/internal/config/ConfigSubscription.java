@@ -315,11 +315,15 @@ final class ConfigSubscription {
         if (version == null || isFromCache || isDenied) {
             return;
         }
+        Outcome outcome = outcome(ConfigMessages.config(version));
         if (version.getRemoved()) {
             cache.save(name, version);
+            // The application may need a restart to drop the removed values. A removal cannot be rejected.
+            if (outcome != null && !outcome.isRejected()) {
+                report(0, outcome);
+            }
             return;
         }
-        Outcome outcome = outcome(ConfigMessages.config(version));
         if (outcome == null) {
             return;
         }
@@ -329,8 +333,12 @@ final class ConfigSubscription {
         } else {
             cache.save(name, version);
         }
+        report(version.getRevision(), outcome);
+    }
+
+    private void report(long ofRevision, Outcome outcome) {
         if (reports != null && !isUnconfirmed && !isFetching) {
-            reports.report(version.getRevision(), outcome);
+            reports.report(ofRevision, outcome);
         }
     }
 
