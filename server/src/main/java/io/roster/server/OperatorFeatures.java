@@ -40,6 +40,7 @@ import io.roster.server.admin.metrics.RegistryMetrics;
 import io.roster.server.admin.metrics.ScrapeTargets;
 import io.roster.server.admin.metrics.ServerMetrics;
 import io.roster.server.admin.namespaces.NamespaceCalls;
+import io.roster.server.admin.overview.ChangeProblems;
 import io.roster.server.admin.overview.OverviewCalls;
 import io.roster.server.admin.overview.Problems;
 import io.roster.server.admin.overview.Timeline;
@@ -89,6 +90,7 @@ public final class OperatorFeatures {
     private final Lane overviewLane;
     private final Problems overviewProblems;
     private final ClientRejections rejections;
+    private final ChangeProblems changeProblems;
     private final Supplier<Metrics> metrics = Suppliers.memoize(this::newMetrics);
 
     private record Calls(List<ProtectedService> definitions, ExplainRoute explain) implements Feature {
@@ -114,8 +116,17 @@ public final class OperatorFeatures {
         this.problems = problems;
         this.overviewLane = workers.open(OverviewCalls.PURPOSE);
         this.rejections = new ClientRejections(access, others);
+        this.changeProblems = new ChangeProblems(parts.configs.outdatedClients, parts.configs.rollbacks, access);
         this.overviewProblems = new Problems(
-                access, registry, fanouts, parts.configs.store, node.configClients(), rejections, others, overviewLane);
+                access,
+                registry,
+                fanouts,
+                parts.configs.store,
+                node.configClients(),
+                rejections,
+                changeProblems,
+                others,
+                overviewLane);
     }
 
     /**
@@ -200,7 +211,7 @@ public final class OperatorFeatures {
     private ProtectedService operatorService(
             HealthCalls health, InstanceStates states, PropagationCalls propagation, DrainCalls drains) {
         var rejected = new RejectedConfigs(overviewProblems, node.configClients());
-        var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, workers);
+        var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, changeProblems, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());
         new ServerCalls(access, registry, node.startupGrace(), others, parts.control, reports).addTo(methods);
         new MembershipCalls(access, members, parts.durableLog).addTo(methods);
@@ -251,7 +262,7 @@ public final class OperatorFeatures {
                         node.activeChecks().doctor()),
                 new ServerMetrics(
                         parts.server.identity(), members, parts.durableLog, problems, access, fanouts, workers),
-                new ConfigMetrics(parts.configs::stats, parts.configs.rollouts));
+                new ConfigMetrics(parts.configs::stats, parts.configs.rollouts, parts.configs.rollbacks));
     }
 
     private UnaryMethods methods(ServiceDescriptor service) {

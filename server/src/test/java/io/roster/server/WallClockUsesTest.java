@@ -71,6 +71,8 @@ class WallClockUsesTest {
             "CutOver CutOverRun Migration MigrationOperations SharedPlan",
             // AuditStoreTest
             "AuditLog",
+            // OutdatedClientsTest, RecentRollbacksTest
+            "OutdatedClients RecentRollbacks",
             // SamplesTest
             "OverviewCalls");
 

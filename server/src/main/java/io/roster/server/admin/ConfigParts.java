@@ -26,11 +26,13 @@ import io.roster.server.admin.configs.KeysOfMembers;
 import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
+import io.roster.server.admin.configs.OutdatedClients;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.configs.SyntaxLog;
 import io.roster.server.admin.rollout.InstanceFinder;
 import io.roster.server.admin.rollout.Observer;
 import io.roster.server.admin.rollout.Prometheus;
+import io.roster.server.admin.rollout.RecentRollbacks;
 import io.roster.server.admin.rollout.RolloutCalls;
 import io.roster.server.admin.rollout.RolloutChecks;
 import io.roster.server.admin.rollout.Rollouts;
@@ -80,6 +82,8 @@ public final class ConfigParts {
     public final ListenerInstances.Finder listenerInstances;
     public final RolloutChecks rolloutChecks;
     public final Rollouts rollouts;
+    public final OutdatedClients outdatedClients;
+    public final RecentRollbacks rollbacks;
     public final SecretCalls secretCalls;
 
     /** These add the unary calls of the Config service. */
@@ -141,6 +145,11 @@ public final class ConfigParts {
                 store, secretChecks, observer, prometheus, registry, members, access.audit(), state, workers);
         starting = new StartingClients(store, rolloutChecks, clock);
         rollouts = new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks);
+        outdatedClients = new OutdatedClients(
+                store, listeningClients, permissions, access, listenerInstances, others, registry.clock(), workers);
+        rollbacks = new RecentRollbacks(store, registry.clock());
+        rollouts =
+                new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks, clock);
 
         // The calls of the API.
         calls = List.of(
@@ -154,7 +163,8 @@ public final class ConfigParts {
                         ::addTo,
                 new ConfigTransferCalls(store, permissions, publisher, transfers, clusterListeners, searches, decoder)
                         ::addTo,
-                new RolloutCalls(permissions, publisher, checks, rollouts, access, decoder, workers)::addTo,
+                new RolloutCalls(permissions, publisher, checks, rollouts, outdatedClients, access, decoder, workers)
+                        ::addTo,
                 acknowledgements::addTo);
         secretCalls = new SecretCalls(
                 new UnaryMethods(access, usages, members.readIndex(), SecretsGrpc.getServiceDescriptor()),

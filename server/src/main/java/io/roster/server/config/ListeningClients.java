@@ -69,6 +69,11 @@ public final class ListeningClients implements ConfigListener {
             return List.of();
         }
 
+        /** The client's last report about each configuration, of whichever revision. */
+        default Map<ConfigKey, Delivery> lastReports() {
+            return Map.of();
+        }
+
         /** Keys or grants for secrets have changed, so the client may be due another content of the same version. */
         default void onSecretsChanged() {}
 
@@ -161,6 +166,25 @@ public final class ListeningClients implements ConfigListener {
     /** Each configuration once for each client that has rejected it. Not for an event loop. */
     public List<ConfigKey> rejections() {
         return all().distinct().flatMap(client -> client.rejected().stream()).toList();
+    }
+
+    /** The configurations for which a client's last report asks for a restart. Not for an event loop. */
+    public Stream<ConfigKey> awaitingRestart() {
+        return all().distinct()
+                .flatMap(client -> client.lastReports().entrySet().stream())
+                .filter(each -> each.getValue().state() == Delivery.State.NEEDS_RESTART)
+                .map(Map.Entry::getKey);
+    }
+
+    /** Visits the connected listeners of a configuration, each with its last report if it has sent one. */
+    public void forEachWithReport(ConfigKey key, BiConsumer<ListeningClient, Optional<Delivery>> visitor) {
+        forEach(key, (client, md5) -> {
+            ListeningClient listener = client.describe(key, md5);
+            if (listener != null && !listener.isAbsent()) {
+                visitor.accept(
+                        listener, Optional.ofNullable(client.lastReports().get(key)));
+            }
+        });
     }
 
     /** How many configurations all clients together listen to, by protocol. */

@@ -71,6 +71,11 @@ public final class ServerClock {
         timestamps = clock;
     }
 
+    /** The time of day on the clock that gives changes their timestamps. */
+    public long wallClockMs() {
+        return timestamps.getAsLong();
+    }
+
     /** Every lower timestamp was given at least {@code ageMs} ago; 0 if that is not known of any. */
     public synchronized long olderThan(long ageMs) {
         observed.observe(loop.nowMs(), timestamps.getAsLong());

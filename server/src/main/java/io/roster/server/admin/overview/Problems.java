@@ -52,6 +52,7 @@ public final class Problems {
     private final ConfigStore store;
     private final ListeningClients listeningClients;
     private final ClientRejections rejectedClients;
+    private final ChangeProblems changes;
     private final Lane lane;
     private final Question<ListProblemsRequest, ListProblemsResponse> question;
 
@@ -62,6 +63,7 @@ public final class Problems {
             ConfigStore store,
             ListeningClients listeningClients,
             ClientRejections rejectedClients,
+            ChangeProblems changes,
             OtherServers others,
             Lane lane) {
         this.access = access;
@@ -70,6 +72,7 @@ public final class Problems {
         this.store = store;
         this.listeningClients = listeningClients;
         this.rejectedClients = rejectedClients;
+        this.changes = changes;
         this.lane = lane;
         this.question = Question.of(
                 others,
@@ -90,7 +93,8 @@ public final class Problems {
                         (found, clients) -> clients.map(list -> found.toBuilder()
                                         .setRejectedClients(list)
                                         .build())
-                                .orElse(found));
+                                .orElse(found))
+                .thenCombine(changes.report(caller, visible.namespace(), true, lane), ChangeProblems::addTo);
     }
 
     /** What the other members have found, in all namespaces. The caller must be authorized already. */

@@ -6,6 +6,7 @@ import static io.roster.server.config.Rollout.MAX_EXCLUSIONS;
 
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.EndRolloutRequest;
+import io.roster.proto.v1.GetRolloutRequest;
 import io.roster.proto.v1.ListRolloutsRequest;
 import io.roster.proto.v1.ListRolloutsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
@@ -18,6 +19,7 @@ import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigPermissions;
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
 import io.roster.server.admin.configs.ConfigPublisher;
+import io.roster.server.admin.configs.OutdatedClients;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
@@ -65,6 +67,7 @@ public final class RolloutCalls {
     private final ConfigPublisher publisher;
     private final ConfigChecks checks;
     private final Rollouts rollouts;
+    private final OutdatedClients outdated;
     private final AccessControl access;
     private final NativeDecoder decoder;
     private final Lane changes;
@@ -76,6 +79,7 @@ public final class RolloutCalls {
             ConfigPublisher publisher,
             ConfigChecks checks,
             Rollouts rollouts,
+            OutdatedClients outdated,
             AccessControl access,
             NativeDecoder decoder,
             Workers workers) {
@@ -83,6 +87,7 @@ public final class RolloutCalls {
         this.publisher = publisher;
         this.checks = checks;
         this.rollouts = rollouts;
+        this.outdated = outdated;
         this.access = access;
         this.decoder = decoder;
         this.changes = workers.open(CHANGES);
@@ -92,13 +97,7 @@ public final class RolloutCalls {
 
     public void addTo(UnaryMethods methods) {
         methods.later(ConfigGrpc.getStartRolloutMethod(), this::start);
-        methods.waiting(
-                ConfigGrpc.getGetRolloutMethod(),
-                statusReads,
-                (request, caller) -> encoder(
-                                caller, rollouts.status(authorize(caller, request.getKey(), "Config.GetRollout")))
-                        .details()
-                        .build());
+        methods.later(ConfigGrpc.getGetRolloutMethod(), this::get);
         methods.waiting(ConfigGrpc.getListRolloutsMethod(), statusReads, this::list);
         methods.later(ConfigGrpc.getEndRolloutMethod(), this::end);
         methods.waiting(
@@ -118,6 +117,17 @@ public final class RolloutCalls {
                         request.getKey(),
                         "Config.ExcludeFromRollout",
                         (operator, key) -> rollouts.exclude(key, exclusion(request.getExclusion()))));
+    }
+
+    private CompletableFuture<Rollout> get(GetRolloutRequest request, Caller caller) {
+        ConfigKey key = authorize(caller, request.getKey(), "Config.GetRollout");
+        return statusReads
+                .submit(() -> encoder(caller, rollouts.status(key)).details())
+                .thenCompose(
+                        rollout -> request.getOutdatedClients() && rollout.getState() != Rollout.State.STATE_RUNNING
+                                ? outdated.afterRollout(caller, key).thenApply(rollout::setOutdatedClients)
+                                : CompletableFuture.completedFuture(rollout))
+                .thenApply(Rollout.Builder::build);
     }
 
     private CompletableFuture<Rollout> end(EndRolloutRequest request, Caller caller) {

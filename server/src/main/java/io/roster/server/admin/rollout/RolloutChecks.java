@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.configs.SecretChecks;
@@ -69,6 +71,7 @@ public final class RolloutChecks implements AutoCloseable {
     private final Map<ConfigKey, Check> last = new ConcurrentHashMap<>();
     private final Map<RolloutId, QueryResults> queries = new ConcurrentHashMap<>();
     private final Map<RolloutId, Boolean> sealed = new ConcurrentHashMap<>();
+    private final Multiset<Outcome.Kind> outcomes = ConcurrentHashMultiset.create();
     private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean isClosed;
 
@@ -151,6 +154,11 @@ public final class RolloutChecks implements AutoCloseable {
                 0,
                 circumstances(null));
         remember(key, verdict, rollout.progress().places().isEmpty() ? verdict.reason() : Sentence.EMPTY, seen);
+    }
+
+    /** How many rollouts the checks of this server have ended in this way since its start. */
+    int ended(Outcome.Kind kind) {
+        return outcomes.count(kind);
     }
 
     /** The rollouts continue on other members, or after the next start. */
@@ -278,6 +286,9 @@ public final class RolloutChecks implements AutoCloseable {
         Outcome dated = outcome == null ? null : outcome.at(members.wallClockMs());
         store.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), dated))
                 .join();
+        if (outcome != null) {
+            outcomes.add(outcome.kind());
+        }
         logChange(key, rollout, verdict);
     }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
 import io.roster.server.admin.configs.ConfigPublisher;
 import io.roster.server.admin.configs.ContentReads;
@@ -48,6 +50,8 @@ public final class Rollouts {
     private final Observer observer;
     private final Prometheus prometheus;
     private final RolloutChecks checks;
+    private final RisingClock clock;
+    private final Multiset<Outcome.Kind> endedByOperators = ConcurrentHashMultiset.create();
 
     public Rollouts(
             ConfigStore store,
@@ -123,6 +127,11 @@ public final class Rollouts {
                 .toList();
     }
 
+    /** How many rollouts this server has ended in this way since its start. Applying the log counts nothing. */
+    public int ended(Outcome.Kind kind) {
+        return checks.ended(kind) + endedByOperators.count(kind);
+    }
+
     /** Stops the step's timer. The chosen clients keep the content, and their failures still roll it back. */
     public RolloutStatus pause(Caller caller, ConfigKey key) {
         ConfigChange pause = publisher.change(caller, RolloutText.PAUSED_BY_OPERATOR.english());
@@ -145,7 +154,7 @@ public final class Rollouts {
     /** Publishes the content for all clients, without the remaining steps. */
     public RolloutStatus promote(Caller caller, ConfigKey key) {
         ConfigChange by = publisher.change(caller, RolloutText.FINISHED_BY_OPERATOR.english());
-        return change(key, entry -> {
+        RolloutStatus ended = change(key, entry -> {
             secretChecks.checkReadable(
                     key, Objects.requireNonNull(entry.lastRollout()).version());
             GrayVersion released = ReleasedRollouts.running(entry);
@@ -153,17 +162,21 @@ public final class Rollouts {
                     ? end(entry, Outcome.Kind.PROMOTED, by)
                     : ReleasedRollouts.promote(entry, released, contentReads.read(released.version()), by);
         });
+        endedByOperators.add(Outcome.Kind.PROMOTED);
+        return ended;
     }
 
     /** Returns all clients to the stable version. */
     public RolloutStatus abort(Caller caller, ConfigKey key) {
         ConfigChange by = publisher.change(caller, RolloutText.STOPPED_BY_OPERATOR.english());
-        return change(key, entry -> {
+        RolloutStatus ended = change(key, entry -> {
             GrayVersion released = ReleasedRollouts.running(entry);
             return released == null
                     ? end(entry, Outcome.Kind.ABORTED, by)
                     : ReleasedRollouts.abort(entry, released, by);
         });
+        endedByOperators.add(Outcome.Kind.ABORTED);
+        return ended;
     }
 
     /** While no client is chosen, only an error counts. */

@@ -8,6 +8,7 @@ import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.clients.ClientRejections;
+import io.roster.server.admin.overview.ChangeProblems;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
@@ -38,6 +39,7 @@ public final class ProblemReports {
     private final Fanouts fanouts;
     private final RejectedConfigs rejected;
     private final ClientRejections rejectedClients;
+    private final ChangeProblems changes;
     private final Lane lane;
 
     /** @param problems what fails in the background on this server */
@@ -47,12 +49,14 @@ public final class ProblemReports {
             Fanouts fanouts,
             RejectedConfigs rejected,
             ClientRejections rejectedClients,
+            ChangeProblems changes,
             Workers workers) {
         this.problems = problems;
         this.members = members;
         this.fanouts = fanouts;
         this.rejected = rejected;
         this.rejectedClients = rejectedClients;
+        this.changes = changes;
         this.lane = workers.open(REPORTS);
     }
 
@@ -62,15 +66,18 @@ public final class ProblemReports {
                 () -> summary.toBuilder().setProblemReport(report(others)).build());
     }
 
-    /** The rejected configurations and clients. */
-    CompletableFuture<ProblemReport> rejections(Caller caller, boolean isWholeCluster) {
+    /** The rejected configurations, the rejected and outdated clients, and the rollbacks. */
+    CompletableFuture<ProblemReport> ofApplications(Caller caller, boolean isWholeCluster) {
         return rejected.report(isWholeCluster, lane)
                 .thenCombine(
                         rejectedClients.repeated(caller, "", isWholeCluster),
                         (report, clients) -> clients.map(list -> report.toBuilder()
                                         .setRejectedClients(list)
                                         .build())
-                                .orElse(report));
+                                .orElse(report))
+                .thenCombine(
+                        changes.report(caller, "", isWholeCluster, lane),
+                        (report, more) -> report.toBuilder().mergeFrom(more).build());
     }
 
     private ProblemReport report(Answers<ServerSummary> others) {

@@ -59,7 +59,7 @@ public final class ServerCalls {
                     : withProblems(request, control.summary(List.of()).build(), Answers.none());
             return request.getProblemReport()
                     ? summary.thenCombine(
-                            reports.rejections(caller, request.getAllServers()),
+                            reports.ofApplications(caller, request.getAllServers()),
                             (all, more) ->
                                     all.toBuilder().mergeProblemReport(more).build())
                     : summary;

@@ -36,6 +36,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -265,6 +266,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     @Override
     public List<ConfigKey> rejected() {
         return listener.rejected();
+    }
+
+    @Override
+    public Map<ConfigKey, Delivery> lastReports() {
+        return listener.lastReports();
     }
 
     @Override

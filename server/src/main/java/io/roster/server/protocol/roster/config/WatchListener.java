@@ -97,10 +97,16 @@ final class WatchListener {
                 .toList();
     }
 
+    Map<ConfigKey, Delivery> lastReports() {
+        return versions.lastReports();
+    }
+
     /** @param isLast whether the caller ends the watch on purpose */
     void onReport(ConfigKey key, Delivery report, boolean isLast) {
-        if (report.revision() != 0) {
+        if (report.revision() != 0 || report.state() == Delivery.State.NEEDS_RESTART) {
             versions.onReport(key, secrets.withoutSecrets(report));
+        } else if (!isLast && store.configs().resolve(key, client).version() == null) {
+            versions.forgetReport(key);
         }
         isLeaving |= isLast;
     }

@@ -7,6 +7,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.core.model.Budget;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,18 @@ final class WatchedVersions {
         return reports.entrySet().stream()
                 .filter(each -> each.getValue().state() == Delivery.State.REJECTED)
                 .map(Map.Entry::getKey);
+    }
+
+    Map<ConfigKey, Delivery> lastReports() {
+        return Collections.unmodifiableMap(reports);
+    }
+
+    /** The client has processed the removal of a configuration. */
+    void forgetReport(ConfigKey key) {
+        Delivery report = reports.remove(key);
+        if (report != null) {
+            memory.remove(bytes(key, report));
+        }
     }
 
     /** Earlier reports may be about other contents with the same revisions. */
