@@ -91,6 +91,13 @@ groups:
         for: 2m
         annotations:
           summary: "{{ $labels.instance }} lost many clients at once, so self-preservation is active; suspended evictions: {{ $value }}"
+      - alert: RosterRolloutRolledBack
+        # The timestamp covers what the counter misses: a rollback before the first scrape, or just before a restart.
+        expr: >-
+          sum by (job) (increase(roster_rollout_outcomes_total{outcome="rolled-back"}[15m])) > 0
+          or time() - max by (job) (roster_last_rollback_timestamp_seconds) < 900
+        annotations:
+          summary: "A canary rollout was rolled back automatically; roster status names the configuration"
       - alert: RosterLimitReached
         expr: sum by (instance, of) (increase(roster_refusals_total[5m])) > 0
         annotations:

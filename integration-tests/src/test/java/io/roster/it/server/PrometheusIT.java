@@ -8,13 +8,17 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.bench.process.FreePort;
+import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.server.TestServer;
+import io.roster.server.cli.command.ClientCommands;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -126,6 +130,25 @@ class PrometheusIT {
             Process prometheus = startPrometheus(server.port());
             try {
                 awaitResult("up{service='orders', zone='a', version='1.2'} == 1");
+            } finally {
+                prometheus.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void aRollbackBeforeTheFirstScrapeRaisesItsAlert() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace=0");
+                RosterClient client = server.client().build()) {
+            client.configs().subscribe("a", (AcknowledgingConfigListener) (config, report) -> report.rejected("bad"));
+            Path file = Files.writeString(folder.resolve("a"), "bad");
+            List<String> words =
+                    List.of("rollout", "start", "a", file.toString(), "--server=127.0.0.1:" + server.port());
+            PrintWriter out = new PrintWriter(new StringWriter());
+            assertThat(ClientCommands.run("rollout start", words, out, out)).isEqualTo(3);
+            Process prometheus = startPrometheus(server.port());
+            try {
+                awaitResult("ALERTS{alertname='RosterRolloutRolledBack', alertstate='firing'}");
             } finally {
                 prometheus.destroyForcibly().waitFor();
             }

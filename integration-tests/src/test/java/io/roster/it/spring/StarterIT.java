@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class StarterIT {
 
-    private static ExternalProgram application(int boot, int registry, String name, int port, String... more) {
+    static ExternalProgram application(int boot, int registry, String name, int port, String... more) {
         Path built = Document.ROOT.resolve("integration-tests/src/test/starter-program/" + boot + "/target");
         List<String> arguments = new ArrayList<>(List.of(more));
         arguments.addAll(List.of(
@@ -54,7 +54,7 @@ class StarterIT {
                 arguments.toArray(String[]::new));
     }
 
-    private static void awaitStart(ExternalProgram... applications) {
+    static void awaitStart(ExternalProgram... applications) {
         await().atMost(Timeouts.PROCESS)
                 .until(() -> Stream.of(applications).allMatch(each -> each.hasPrinted("STARTED")));
     }

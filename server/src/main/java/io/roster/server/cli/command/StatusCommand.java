@@ -14,6 +14,7 @@ import io.roster.proto.v1.ServerSummary;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.config.OutdatedText;
 import io.roster.server.cli.command.migration.MigrationStatusText;
 import java.io.PrintWriter;
 import java.util.List;
@@ -92,6 +93,9 @@ final class StatusCommand extends ServerCommand {
             invocation.warn(
                     "problems may be missing, because these servers run an older release that does not report them: "
                             + String.join(", ", older));
+        } else if (all.getProblem().isEmpty()
+                && all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
+            invocation.warn(OutdatedText.gap(all.getProblemReport().getOutdatedClients()));
         }
     }
 

@@ -4,14 +4,17 @@ package io.roster.server.cli.command;
 
 import com.google.common.collect.Multimaps;
 import io.roster.proto.v1.MemberProblem;
+import io.roster.proto.v1.OutdatedClientList;
 import io.roster.proto.v1.ProblemReport;
 import io.roster.proto.v1.RejectedClient;
 import io.roster.proto.v1.RejectedClientList;
 import io.roster.proto.v1.RejectedConfig;
+import io.roster.proto.v1.RollbackList;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.config.DeliveryText;
+import io.roster.server.cli.command.config.OutdatedText;
 import io.roster.server.outcome.Problem;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,6 +52,8 @@ final class StatusProblems {
                     "start an instance, or find the cause with roster instances SERVICE and roster explain SERVICE IP:PORT");
         }
         addRejections(table, report);
+        addOutdated(table, report.getOutdatedClients());
+        addRollbacks(table, report.getRollbacks());
         addClients(table, report.getRejectedClients());
     }
 
@@ -86,6 +91,28 @@ final class StatusProblems {
         }
         if (report.getRejectedConfigsCount() > 0) {
             table.row("Remedy", "see why with roster config listeners CONFIG, then publish a fix or roll it back");
+        }
+    }
+
+    private static void addOutdated(Table table, OutdatedClientList outdated) {
+        OutdatedText.problems(outdated).forEach(line -> table.row("Problem", line));
+        if (outdated.getTotal() > 0) {
+            table.row("Remedy", "restart each outdated client, or drain its instance until you can");
+        }
+    }
+
+    private static void addRollbacks(Table table, RollbackList recent) {
+        for (RollbackList.Entry each : recent.getRollbacksList()) {
+            table.row(
+                    "Problem",
+                    "revision " + each.getRevision() + " of " + DeliveryText.name(each.getConfig()) + " was "
+                            + each.getMessage());
+        }
+        if (recent.getTotal() > recent.getRollbacksCount()) {
+            table.row("Problem", "more rollouts were rolled back");
+        }
+        if (recent.getTotal() > 0) {
+            table.row("Remedy", "see why with roster rollout status CONFIG, then roll out a fix");
         }
     }
 

@@ -232,8 +232,7 @@ final class ApplyRollouts {
     }
 
     private void print(Connection server, AppliedConfig config, Rollout rollout) {
-        command.print(rollout, name(config) + ": " + RolloutDescription.summary(rollout, server), out);
-        out.flush();
+        new RolloutPrinter(command, server, out).print(name(config) + ": ", rollout);
     }
 
     private void onDone(AppliedConfig config) {

@@ -52,8 +52,7 @@ public final class RolloutCommands {
         }
 
         final void print(Connection server, Rollout rollout, PrintWriter out) {
-            print(rollout, isJson() ? "" : RolloutDescription.summary(rollout, server), out);
-            out.flush();
+            new RolloutPrinter(this, server, out).print("", rollout);
         }
 
         final void follow(Connection server, Rollout first, PrintWriter out) throws IOException {
