@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Turns responses into the groups of the overview's list of problems.
+import { causeOf, processName } from './outdated-clients.js';
 import { address, mayEverywhere } from './parts.js';
 import { configHref, href, namespace, serviceHref } from './route.js';
 import { userName } from './stored-text.js';
-import { count, number, t } from './text.js';
+import { count, fromServer, number, t } from './text.js';
 
 /**
  * @typedef {{namespace: string, group: string}} Place
@@ -15,7 +16,9 @@ import { count, number, t } from './text.js';
  * @typedef {{title: string, kind: string, rows: Row[], total?: number, isCut?: boolean}} Group
  * @typedef {{service: Service, config: ConfigKey, failing?: number, instances?: number}} Entry
  * @typedef {{host: string, user?: string, service?: Service, reason: string}} RejectedClient
+ * @typedef {{config: ConfigKey, message: string, codedMessage?: Parameters<typeof fromServer>[1]}} Rollback
  * @typedef {{groups?: {kind: string, entries: Entry[], total: number}[], truncated?: boolean,
+ *   outdatedClients?: import('./outdated-clients.js').ClientList, rollbacks?: {rollbacks: Rollback[], total: number},
  *   rejectedClients?: {clients: RejectedClient[], total: number}}} Found
  * @typedef {{problems?: {member?: string, kind: string, reason: string, remedy?: string}[]}} Report
  * @typedef {{rollouts?: {key: ConfigKey, percent?: number, reached?: number, programs?: number, paused?: boolean}[],
@@ -70,6 +73,23 @@ const clientRow = ({ host, user, service, reason }) => ({
   link: service ? serviceHref(service) : href('audit'),
   place: service && placeOf(service),
   detail: reason,
+});
+
+/** @type {(list?: Found['outdatedClients']) => Group} */
+const outdatedGroup = ({ clients = [], total, truncated } = {}) => ({
+  title: t('Outdated clients'),
+  kind: 'warn',
+  rows: clients.map((each) => ({ ...configRow(each.config, causeOf(each), 'listeners'), name: processName(each) })),
+  total,
+  isCut: truncated,
+});
+
+/** @type {(list?: Found['rollbacks']) => Group} */
+const rollbackGroup = (list) => ({
+  title: t('Automatic rollbacks'),
+  kind: 'warn',
+  rows: list?.rollbacks.map((each) => configRow(each.config, fromServer(each.message, each.codedMessage))) ?? [],
+  total: list?.total,
 });
 
 /** @type {Record<string, string>} */
@@ -138,6 +158,8 @@ export function problemGroups({ found, report, rollouts, drains = [] }) {
     { title: t('Rejected clients'), kind: 'warn', rows: clients.map(clientRow), total },
     group('KIND_SUSPENDED_EVICTIONS', t('Suspended evictions'), 'warn', suspended),
     group('KIND_REJECTED_CONFIG', t('Rejected configurations'), 'warn', rejected),
+    outdatedGroup(found?.outdatedClients),
+    rollbackGroup(found?.rollbacks),
     group('KIND_UNHEALTHY_INSTANCES', t('Partly unhealthy'), 'warn', unhealthy),
     { title: t('Running rollouts'), kind: '', rows: rolloutRows(rollouts), isCut: rollouts?.more },
     { title: t('Active drains'), kind: '', rows: drains.map(drainRow) },

@@ -4,6 +4,7 @@
 // The overview's list of what is wrong now.
 import { html, useState } from './preact.js';
 import { call, incomplete } from './api.js';
+import { gapIn } from './outdated-clients.js';
 import { access, Badge, Failure, mayEverywhere } from './parts.js';
 import { silence, usePoll } from './poll.js';
 import { problemGroups } from './problem-groups.js';
@@ -71,6 +72,7 @@ export function Problems({ server }) {
   const known = usePoll(checkNamespace, PAUSE_MS);
   const all = [found, server, rollouts, drains, known];
   const error = all.find((each) => each.error)?.error ?? silence(found.data) ?? incomplete(server.data)
+    ?? gapIn(found.data?.outdatedClients)
     ?? (found.data?.truncated && { message: t('There are too many problems to check all. Select a namespace.') });
   const groups = problemGroups({
     found: found.data,

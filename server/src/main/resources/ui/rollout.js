@@ -6,6 +6,7 @@ import { html } from './preact.js';
 import { call, useCall } from './api.js';
 import { isInherited, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
+import { OutdatedClients } from './outdated-clients.js';
 import { Action, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
@@ -113,6 +114,7 @@ export function Rollout({ config, data, reload }) {
       <p>${progress(data)} ${reports(data)} ${reason}</p>
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
     <p role="status" class=${isFinished ? 'good' : 'bad'}>${!isRunning && outcome}</p>
+    ${!isRunning && html`<${OutdatedClients} configKey=${config.key} />`}
     ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
     ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
     <${Clients} rollout=${data} change=${change} />

@@ -4,6 +4,7 @@ package io.roster.it.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.it.fixture.DebianProgram;
@@ -170,6 +171,23 @@ class ConsoleIT {
         try (TestServer source = TestServer.start("--startup-grace", "0");
                 TestServer server = TestServer.start("--startup-grace", "0")) {
             run("move", server.port(), Map.of("SOURCE", "127.0.0.1:" + source.port()), line -> {});
+        }
+    }
+
+    @Test
+    void aRollbackAndItsOutdatedClientNeedAttention() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient client = server.client().app("orders").build()) {
+            client.configs().publish("orders.yaml", "path: old");
+            client.registerInstance("orders", Instance.of("127.0.0.1", server.port()));
+            client.configs().subscribe("orders.yaml", (AcknowledgingConfigListener) (config, report) -> {
+                switch (config.orElseThrow().content()) {
+                    case "path: old" -> report.needsRestart(List.of("server.servlet.context-path"));
+                    case "path: bad" -> report.rejected("no such path");
+                    default -> report.applied();
+                }
+            });
+            run("outdated", server.port());
         }
     }
 
