@@ -99,6 +99,13 @@ public final class OutputFile extends FileArgument {
         });
     }
 
+    /** Deletes the file, if it is a regular one. */
+    public void delete() throws IOException {
+        if (!isStream() && Files.isRegularFile(path(), LinkOption.NOFOLLOW_LINKS)) {
+            Files.delete(path());
+        }
+    }
+
     /** The content that {@link #replace} would replace; null if there is none. */
     public byte @Nullable [] presentContent() throws IOException {
         return !isStream() && Files.isRegularFile(path()) ? Files.readAllBytes(path()) : null;

@@ -38,6 +38,7 @@ final class ConfigFollower {
     private final GetConfigRequest request;
     private final boolean reports;
     private final Target target;
+    private final @Nullable FormerFile former;
     private final Consumer<String> warnings;
     private volatile @Nullable ConfigWatch watch;
 
@@ -54,6 +55,9 @@ final class ConfigFollower {
 
     private String error = "";
 
+    /** Whether the application may still use a canary that was rolled back, and that no version has replaced. */
+    private boolean keepsCanary;
+
     /** The pause before the next attempt with the delivered version; 0 if there is to be none. */
     private long redeliveryMs;
 
@@ -65,12 +69,21 @@ final class ConfigFollower {
         String deliver(Configuration config) throws IOException;
     }
 
-    /** @param reports whether the target knows if a version was applied */
-    ConfigFollower(GetConfigRequest request, boolean reports, Target target, Consumer<String> warnings) {
+    /**
+     * @param reports whether the target knows if a version was applied
+     * @param former null unless the target is a regular file
+     */
+    ConfigFollower(
+            GetConfigRequest request,
+            boolean reports,
+            Target target,
+            @Nullable FormerFile former,
+            Consumer<String> warnings) {
         this.request =
                 request.toBuilder().setProcess(UUID.randomUUID().toString()).build();
         this.reports = reports;
         this.target = target;
+        this.former = former;
         this.warnings = warnings;
     }
 
@@ -140,12 +153,18 @@ final class ConfigFollower {
                 // Only now is it known that the version is still current.
                 owesReport |= redeliverIfDue();
             }
-            if (owesReport && delivered != null) {
-                owesReport = !current.report(AcknowledgeConfigRequest.newBuilder()
-                        .setRevision(delivered.getRevision())
-                        .setError(error));
+            if (owesReport) {
+                owesReport = !current.report(report());
             }
         }
+    }
+
+    private AcknowledgeConfigRequest.Builder report() {
+        AcknowledgeConfigRequest.Builder report = AcknowledgeConfigRequest.newBuilder();
+        if (delivered != null) {
+            return report.setRevision(delivered.getRevision()).setError(error);
+        }
+        return keepsCanary ? report.addRestartProperties("(the whole file)") : report;
     }
 
     private static ConfigEvent afterQuiet(ConfigWatch current, ConfigEvent first) throws InterruptedException {
@@ -176,12 +195,8 @@ final class ConfigFollower {
     }
 
     private void deliver(@Nullable Configuration config) throws IOException {
-        if (config == null
-                && stable != null
-                && delivered != null
-                && !delivered.getGray().isEmpty()) {
-            // A canary of a deleted configuration was rolled back.
-            deliver(stable);
+        if (config == null && delivered != null && !delivered.getGray().isEmpty()) {
+            rollBack(delivered);
         }
         if (config == null) {
             redeliveryMs = 0;
@@ -192,12 +207,28 @@ final class ConfigFollower {
         if (delivered == null
                 || !delivered.getContent().equals(config.getContent())
                 || (!error.isEmpty() && delivered.getRevision() != config.getRevision())) {
+            if (delivered == null && former != null && !config.getGray().isEmpty()) {
+                former.save();
+            }
             attempt(config, RETRY_MS);
             if (!error.isEmpty()) {
                 warnings.accept("revision " + config.getRevision() + " is rejected: " + error);
             }
         }
         onDelivered(config);
+    }
+
+    /** A canary was rolled back, and the configuration has no stable version: it is new, or was deleted. */
+    private void rollBack(Configuration canary) throws IOException {
+        if (stable != null) {
+            deliver(stable);
+        } else if (former != null) {
+            FormerFile.Result result = former.restore(canary.getContentBytes().toByteArray());
+            warnings.accept("revision " + canary.getRevision() + " was rolled back; " + result.text());
+            keepsCanary = !result.isComplete() && (keepsCanary || error.isEmpty());
+            delivered = null;
+            error = "";
+        }
     }
 
     /** Returns whether the result has changed. */

@@ -74,6 +74,12 @@ final class ReloadedFile {
         return new Outcome(exitCode, exitCode != 0 && previous != null && !Arrays.equals(previous, content));
     }
 
+    /** Runs the command for the file as it is, and returns its exit code. */
+    synchronized int reload() throws IOException {
+        hasNoAcceptedContent = false;
+        return run();
+    }
+
     /** Ends a running command with its children, and waits until the file is put back. Nothing is delivered afterwards. */
     void stop() {
         Process process;
