@@ -50,6 +50,9 @@ final class ConfigSubscription {
     /** The latest version; null before it is known. */
     private @Nullable Configuration latest;
 
+    /** Whether the listeners have ever had content, so that an absence is a removal. */
+    private boolean hadContent;
+
     private boolean isFromCache;
     /** Whether the server does not know the latest version. Its revision may mean another content there. */
     private boolean isUnconfirmed;
@@ -304,6 +307,7 @@ final class ConfigSubscription {
 
     private void publish(Configuration version) {
         latest = version;
+        hadContent |= !version.getRemoved();
         fallback.onWatched(version);
         mailboxes.forEach(mailbox -> mailbox.put(version));
         endWaiting(null);
@@ -319,7 +323,7 @@ final class ConfigSubscription {
         if (version.getRemoved()) {
             cache.save(name, version);
             // The application may need a restart to drop the removed values. A removal cannot be rejected.
-            if (outcome != null && !outcome.isRejected()) {
+            if (hadContent && outcome != null && !outcome.isRejected()) {
                 report(0, outcome);
             }
             return;
