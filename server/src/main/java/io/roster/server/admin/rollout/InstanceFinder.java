@@ -2,18 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.ListMultimap;
 import io.roster.proto.cluster.v1.ObserveInstancesRequest;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.proto.cluster.v1.ObservedInstances;
 import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ListenerIdentity;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** Finds the instances of listeners for operators, by the same rule as rollouts. Thread: any. */
 public record InstanceFinder(Observer observer, Lane searches) implements ListenerInstances.Finder {
@@ -26,17 +30,41 @@ public record InstanceFinder(Observer observer, Lane searches) implements Listen
         if (listeners.isEmpty()) {
             return CompletableFuture.completedFuture(ListenerInstances.NONE);
         }
-        return searches.submit(() -> request(listeners))
-                .thenCompose(observer::instances)
-                .thenApplyAsync(found -> join(listeners, found), searches);
+        return ask(() -> request(listeners))
+                .thenApplyAsync(
+                        found -> new ListenerInstances(join(listeners, sorted(found)), found.silent()), searches);
+    }
+
+    /** The instances of a service, each from the member that knows its client. */
+    public CompletableFuture<Answers<ObservedInstances>> of(ServiceName service) {
+        return ask(() -> ObserveInstancesRequest.newBuilder()
+                .setService(StoredMapper.name(service))
+                .build());
+    }
+
+    /** By application and address. Not for an event loop. */
+    public static List<ObservedInstance> sorted(Answers<ObservedInstances> found) {
+        return found.values().stream()
+                .flatMap(each -> each.getRegisteredList().stream())
+                .sorted(ORDER)
+                .toList();
     }
 
     /** Not for an event loop. */
-    public static ListenerInstances join(Set<ListenerIdentity> listeners, Answers<ObservedInstances> found) {
-        Stream<ObservedInstance> sorted = found.values().stream()
-                .flatMap(each -> each.getRegisteredList().stream())
-                .sorted(ORDER);
-        return new ListenerInstances(new InstanceOwners(listeners).group(sorted), found.silent());
+    public static ListMultimap<ListenerIdentity, ObservedInstance> join(
+            Set<ListenerIdentity> listeners, List<ObservedInstance> instances) {
+        return new InstanceOwners(listeners).group(instances.stream());
+    }
+
+    /** Waits for this server's scan, so that there are no more scans than threads. */
+    private CompletableFuture<Answers<ObservedInstances>> ask(Supplier<ObserveInstancesRequest> wanted) {
+        return searches.submit(wanted::get)
+                .thenComposeAsync(
+                        request -> observer.instances()
+                                .askOthers(
+                                        request,
+                                        observer.instances().askHere(request).join()),
+                        searches);
     }
 
     private static ObserveInstancesRequest request(Set<ListenerIdentity> listeners) {

@@ -36,7 +36,8 @@ record LocalEvidence(Registry registry, Lane lane) {
         Filter filter = new Filter(
                 Set.copyOf(request.getNamespacesList()),
                 request.getAddressesList().stream().map(Host::of).collect(Collectors.toSet()),
-                Set.copyOf(request.getProcessesList()));
+                Set.copyOf(request.getProcessesList()),
+                request.hasService() ? StoredMapper.name(request.getService()) : null);
         CompletableFuture<List<ObservedInstance>> deregistered = request.hasDeregisteredSinceMs()
                 ? deregistered(filter, request.getDeregisteredSinceMs())
                 : CompletableFuture.completedFuture(List.of());
@@ -50,14 +51,19 @@ record LocalEvidence(Registry registry, Lane lane) {
                         lane);
     }
 
-    private record Filter(Set<String> namespaces, Set<Host> addresses, Set<String> processes) {
+    private record Filter(
+            Set<String> namespaces,
+            Set<Host> addresses,
+            Set<String> processes,
+            @Nullable ServiceName wholeService) {
 
         boolean matches(ServiceName service) {
-            return namespaces.contains(service.namespace());
+            return service.equals(wholeService) || namespaces.contains(service.namespace());
         }
 
         boolean matches(InstanceKey instance, ClientInfo client) {
-            return addresses.contains(Host.of(instance.ip()))
+            return wholeService != null
+                    || addresses.contains(Host.of(instance.ip()))
                     || processes.contains(client.process())
                     || addresses.contains(Host.of(client.ownHost()));
         }

@@ -68,12 +68,15 @@ public final class Observer {
         return registry.stats().claims() / SCANNED_PER_MS;
     }
 
-    CompletableFuture<Answers<ObservedInstances>> instances(ObserveInstancesRequest request) {
-        return instances.askOthers(request).thenCombine(instances.askHere(request), Answers::withOwn);
+    Question<ObserveInstancesRequest, ObservedInstances> instances() {
+        return instances;
     }
 
     private CompletableFuture<Observation> addInstances(ObservationBuilder builder) {
-        return instances(builder.request())
+        ObserveInstancesRequest request = builder.request();
+        return instances
+                .askOthers(request)
+                .thenCombine(instances.askHere(request), Answers::withOwn)
                 .thenCompose(found -> lane.submit(() -> builder.build(found, goneMembers())));
     }
 
