@@ -182,14 +182,23 @@ public final class OperatorFeatures {
     }
 
     Feature overview() {
+        UnaryMethods methods = methods(OverviewGrpc.getServiceDescriptor());
+        parts.configs.usageCalls.forEach(each -> each.accept(methods));
         return new OverviewCalls(
-                methods(OverviewGrpc.getServiceDescriptor()),
+                methods,
                 access,
                 registry,
                 node.clients(),
                 members,
                 overviewProblems,
-                new Timeline(access, registry, members, parts.configs.store, overviewLane),
+                new Timeline(
+                        access,
+                        registry,
+                        members,
+                        parts.configs.store,
+                        parts.configs.serviceListeners,
+                        decoder,
+                        overviewLane),
                 overviewLane);
     }
 

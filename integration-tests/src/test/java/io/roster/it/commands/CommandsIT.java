@@ -285,7 +285,7 @@ class CommandsIT {
             assertThat(ok(server, "config", "put", "shop.yaml", file.toString(), "-m", "first"))
                     .contains("revision 1");
             program.configs().subscribe("shop.yaml", change -> {});
-            assertThat(ok(server, "config", "listeners", "shop.yaml")).containsPattern(":\\d+ +billing");
+            assertThat(ok(server, "config", "listeners", "shop.yaml")).containsPattern("billing .*:\\d+");
             assertThat(run(server, Map.of("VISUAL", "sed -i s/1/2/"), "config", "edit", "shop.yaml")
                             .output())
                     .contains("revision 2");

@@ -302,6 +302,8 @@ final class Reads {
             case "WhyRequest.caller" -> "127.0.0.1";
 
             case "HealthCheckRequest.service", "InstanceSelector.instance" -> null;
+            // The timeline of all services is the larger one.
+            case "GetTimelineRequest.service" -> null;
             default ->
                 switch (field.getJsonName()) {
                     case "service", "key", "instance", "selector", "selectors" -> message(field.getMessageType());

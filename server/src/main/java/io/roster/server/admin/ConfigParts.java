@@ -23,9 +23,9 @@ import io.roster.server.admin.configs.ContentReads;
 import io.roster.server.admin.configs.DeliveryCall;
 import io.roster.server.admin.configs.ImportCall;
 import io.roster.server.admin.configs.KeysOfMembers;
-import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
+import io.roster.server.admin.configs.ListenersCall;
 import io.roster.server.admin.configs.OutdatedClients;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.configs.SyntaxLog;
@@ -39,6 +39,9 @@ import io.roster.server.admin.rollout.Rollouts;
 import io.roster.server.admin.rollout.StartingClients;
 import io.roster.server.admin.secrets.KeyRotation;
 import io.roster.server.admin.secrets.SecretCalls;
+import io.roster.server.admin.usage.ReachedServicesCall;
+import io.roster.server.admin.usage.ServiceConfigsCall;
+import io.roster.server.admin.usage.ServiceListeners;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
@@ -79,7 +82,9 @@ public final class ConfigParts {
     public final StartingClients starting;
     public final Acknowledgements acknowledgements;
     public final Observer observer;
-    public final ListenerInstances.Finder listenerInstances;
+    public final InstanceFinder listenerInstances;
+    public final ServiceListeners serviceListeners;
+    public final List<Consumer<UnaryMethods>> usageCalls;
     public final RolloutChecks rolloutChecks;
     public final Rollouts rollouts;
     public final OutdatedClients outdatedClients;
@@ -148,23 +153,29 @@ public final class ConfigParts {
         outdatedClients = new OutdatedClients(
                 store, listeningClients, permissions, access, listenerInstances, others, registry.clock(), workers);
         rollbacks = new RecentRollbacks(store, registry.clock());
-        rollouts =
-                new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks, clock);
+
+        // Which services use which configurations.
+        serviceListeners = new ServiceListeners(store, listeningClients, listenerInstances, others, searches);
+        usageCalls = List.of(
+                new ServiceConfigsCall(store, permissions, access, serviceListeners, searches, decoder)::addTo,
+                new ReachedServicesCall(store, permissions, access, listeners, listenerInstances, searches, decoder)
+                        ::addTo);
 
         // The calls of the API.
         calls = List.of(
                 new ConfigReadCalls(store, permissions, contentReads, endings, delivery, starting::beforeRead, decoder)
                         ::addTo,
                 new ConfigWriteCalls(permissions, publisher, checks, decoder)::addTo,
-                new DeliveryCall(store, permissions, searches, listeners, decoder)::addTo,
+                new DeliveryCall(store, permissions, access, searches, listeners, listenerInstances, decoder)::addTo,
+                new ListenersCall(store, permissions, access, clusterListeners, listenerInstances, searches, decoder)
+                        ::addTo,
                 new ConfigListCalls(store, permissions, contentReads, searches)::addTo,
                 new ImportCall(store, permissions, contentReads, publisher, transfers, checks, decoder, imports)::addTo,
                 new ConfigApply(store, permissions, contentReads, publisher, checks, listenerSearch, decoder, imports)
                         ::addTo,
-                new ConfigTransferCalls(store, permissions, publisher, transfers, clusterListeners, searches, decoder)
-                        ::addTo,
                 new RolloutCalls(permissions, publisher, checks, rollouts, outdatedClients, access, decoder, workers)
                         ::addTo,
+                new ConfigTransferCalls(store, permissions, publisher, transfers, searches, decoder)::addTo,
                 acknowledgements::addTo);
         secretCalls = new SecretCalls(
                 new UnaryMethods(access, usages, members.readIndex(), SecretsGrpc.getServiceDescriptor()),

@@ -9,6 +9,7 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.worker.Lane;
@@ -22,8 +23,10 @@ import java.util.function.Predicate;
 public record DeliveryCall(
         ConfigStore store,
         ConfigPermissions permissions,
+        AccessControl access,
         Lane searches,
         ListenerObserver listeners,
+        ListenerInstances.Finder instances,
         NativeDecoder decoder) {
 
     private static final String ACTION = "Config.GetDelivery";
@@ -38,11 +41,19 @@ public record DeliveryCall(
         // This also checks that the server has the data.
         permissions.authorize(caller, Role.READ, key, ACTION);
         Predicate<String> showsReasons = namespace -> permissions.may(caller, Role.WRITE, key.in(namespace));
+        Predicate<String> showsNames = namespace -> permissions.may(caller, Role.OPERATE, key.in(namespace));
         return listeners
                 .askOthers(key)
-                .thenApplyAsync(
-                        others -> new DeliverySummary(store.configs(), key, request.getGray())
-                                .of(others.withOwn(listeners.listenersHere(key).build()), showsReasons),
+                .thenComposeAsync(
+                        others -> {
+                            DeliverySummary summary =
+                                    new DeliverySummary(store.configs(), key, request.getGray(), showsNames);
+                            ConfigDelivery counts = summary.of(
+                                    others.withOwn(listeners.listenersHere(key).build()), showsReasons);
+                            return instances
+                                    .find(summary.named())
+                                    .thenApply(found -> summary.withNames(counts, found.only(access.readable(caller))));
+                        },
                         searches);
     }
 }

@@ -2,58 +2,59 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
-import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.proto.v1.ConfigDelivery;
 import io.roster.proto.v1.ConfigDelivery.Rejection;
+import io.roster.proto.v1.ListenerName;
 import io.roster.server.cluster.member.Answers;
-import io.roster.server.cluster.rpc.ListenerMapper;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ResolvedConfig;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/** Counts what the listeners of one version have done with it. Used once, by one thread that is no event loop. */
+/** Counts what the listeners of one version have done with it. Used once, by one thread at a time, and on no event loop. */
 final class DeliverySummary {
 
     private static final int MAX_REASONS = 10;
+    private static final int MAX_NAMES = 5;
 
     private final ConfigState state;
     private final ConfigKey key;
     private final String gray;
     private final Multiset<Delivery.State> states = HashMultiset.create();
     private final Map<Rejection, Integer> reasons = new HashMap<>();
+    private final Predicate<String> showsNames;
+    private final SetMultimap<Rejection, ListenerIdentity> rejecting = HashMultimap.create();
+    private final Set<ListenerIdentity> needingRestart = new HashSet<>();
     private int otherVersion;
 
     /** @param gray empty for the stable version */
-    DeliverySummary(ConfigState state, ConfigKey key, String gray) {
+    DeliverySummary(ConfigState state, ConfigKey key, String gray, Predicate<String> showsNames) {
         this.state = state;
         this.key = key;
         this.gray = gray;
+        this.showsNames = showsNames;
     }
 
     /** @param showsReasons tests the namespace of a listener */
     ConfigDelivery of(Answers<ObservedListeners> answers, Predicate<String> showsReasons) {
-        ListMultimap<String, ListeningClient> byNamespace = ArrayListMultimap.create();
-        answers.values().stream()
-                .flatMap(answer -> answer.getListenersList().stream())
-                .forEach(each -> byNamespace.put(each.getNamespace(), ListenerMapper.listener(each.getClient())));
-        byNamespace
-                .asMap()
-                .forEach((namespace, all) -> all.stream()
-                        .filter(ListeningClient.notReplacedIn(all.stream()))
-                        .forEach(each -> add(namespace, each)));
+        ListenerObserver.byNamespace(answers).forEach(this::add);
         ConfigDelivery.Builder summary = ConfigDelivery.newBuilder();
         summary.getKeyBuilder()
                 .setNamespace(key.namespace())
@@ -73,6 +74,31 @@ final class DeliverySummary {
                 .build();
     }
 
+    /** The counted listeners that the summary may name. */
+    Set<ListenerIdentity> named() {
+        return Sets.union(needingRestart, Set.copyOf(rejecting.values()));
+    }
+
+    ConfigDelivery withNames(ConfigDelivery counts, ListenerInstances instances) {
+        ConfigDelivery.Builder summary = counts.toBuilder().addAllRestartNames(names(needingRestart, instances));
+        for (Rejection.Builder each : summary.getRejectionsBuilderList()) {
+            each.addAllNames(names(rejecting.get(cause(each.getNamespace(), each.getReason())), instances));
+        }
+        return summary.build();
+    }
+
+    private static List<ListenerName> names(Set<ListenerIdentity> listeners, ListenerInstances instances) {
+        return listeners.stream()
+                .map(instances::message)
+                .sorted(Comparator.comparing(ListenerName::getApp).thenComparing(ListenerName::getAddress))
+                .limit(MAX_NAMES)
+                .toList();
+    }
+
+    private static Rejection cause(String namespace, String reason) {
+        return Rejection.newBuilder().setNamespace(namespace).setReason(reason).build();
+    }
+
     private void add(String namespace, ListeningClient listener) {
         ResolvedConfig wanted = state.resolve(key.in(namespace), listener.client());
         if (!isCounted(wanted)) {
@@ -87,13 +113,13 @@ final class DeliverySummary {
         }
         states.add(wanted.version() == null ? Delivery.State.DELIVERED : delivery.state());
         if (delivery.state() == Delivery.State.REJECTED) {
-            reasons.merge(
-                    Rejection.newBuilder()
-                            .setNamespace(namespace)
-                            .setReason(delivery.error())
-                            .build(),
-                    1,
-                    Integer::sum);
+            Rejection cause = cause(namespace, delivery.error());
+            reasons.merge(cause, 1, Integer::sum);
+            if (showsNames.test(namespace)) {
+                rejecting.put(cause, listener.client().identity(namespace));
+            }
+        } else if (delivery.state() == Delivery.State.NEEDS_RESTART && showsNames.test(namespace)) {
+            needingRestart.add(listener.client().identity(namespace));
         }
     }
 

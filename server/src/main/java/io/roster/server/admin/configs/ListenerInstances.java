@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.roster.proto.cluster.v1.ObservedInstance;
+import io.roster.proto.v1.ListenerName;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.format.StoredMapper;
@@ -58,5 +59,12 @@ public record ListenerInstances(
     public String name(ListenerIdentity listener) {
         String application = application(listener);
         return application.isEmpty() ? address(listener) : application + " at " + address(listener);
+    }
+
+    ListenerName message(ListenerIdentity listener) {
+        return ListenerName.newBuilder()
+                .setApp(application(listener))
+                .setAddress(address(listener))
+                .build();
     }
 }

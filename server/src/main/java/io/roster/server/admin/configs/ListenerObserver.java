@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.proto.storage.v1.StoredConfigKey;
 import io.roster.server.cluster.member.Answers;
@@ -66,12 +68,25 @@ public final class ListenerObserver {
         return askOthers(key).thenCombine(question.askHere(ConfigMapper.stored(key)), Answers::withOwn);
     }
 
-    CompletableFuture<Answers<ObservedListeners>> askOthers(ConfigKey key) {
+    /** The listeners of all members, without absent ones that have returned. Not for an event loop. */
+    public static ListMultimap<String, ListeningClient> byNamespace(Answers<ObservedListeners> answers) {
+        ListMultimap<String, ListeningClient> found = ArrayListMultimap.create();
+        answers.values().stream()
+                .flatMap(answer -> answer.getListenersList().stream())
+                .forEach(each -> found.put(each.getNamespace(), ListenerMapper.listener(each.getClient())));
+        found.asMap()
+                .values()
+                .forEach(all ->
+                        all.removeIf(ListeningClient.notReplacedIn(all.stream()).negate()));
+        return found;
+    }
+
+    public CompletableFuture<Answers<ObservedListeners>> askOthers(ConfigKey key) {
         return question.askOthers(ConfigMapper.stored(key));
     }
 
     /** The present listeners of this server. Not for an event loop. */
-    ObservedListeners.Builder listenersHere(ConfigKey key) {
+    public ObservedListeners.Builder listenersHere(ConfigKey key) {
         ObservedListeners.Builder found = ObservedListeners.newBuilder().setComplete(hasAllClients.getAsBoolean());
         for (ConfigKey used :
                 Stream.concat(Stream.of(key), store.configs().heirs(key)).toList()) {

@@ -50,7 +50,6 @@ public final class Rollouts {
     private final Observer observer;
     private final Prometheus prometheus;
     private final RolloutChecks checks;
-    private final RisingClock clock;
     private final Multiset<Outcome.Kind> endedByOperators = ConcurrentHashMultiset.create();
 
     public Rollouts(

@@ -6,27 +6,51 @@ import io.roster.proto.v1.ListChange;
 import io.roster.proto.v1.ListChangesRequest;
 import io.roster.proto.v1.ListChangesResponse;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.GroupOptions;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code changes}. */
-@Command(description = "Lists recent changes to the instances of a service, newest first.")
+@Command(
+        description =
+                "Lists recent changes to the instances of a service, newest first. With --service, it shows the service's configurations and its whole timeline instead.")
 final class ChangesCommand extends ServerCommand {
 
+    @Parameters(arity = "0..1", paramLabel = "SERVICE", description = "The name of the service.")
+    private String name = "";
+
+    @Option(
+            names = "--service",
+            paramLabel = "NAME",
+            description =
+                    "Show the configurations that this service uses, and its publishes, rollouts, drains and instance changes of the last 24 hours.")
+    private String timelineOf = "";
+
     @Mixin
-    private final ServiceArgument service = new ServiceArgument();
+    private final GroupOptions group = new GroupOptions();
 
     @Override
     protected void run(Connection server, PrintWriter out) {
+        if (name.isEmpty() == timelineOf.isEmpty()) {
+            throw invocation.wrong("Give either SERVICE or --service NAME.");
+        }
+        if (!timelineOf.isEmpty()) {
+            ServiceTimeline timeline = ServiceTimeline.read(server, group.service(timelineOf));
+            timeline.warn(invocation);
+            timeline.print(isJson(), out);
+            return;
+        }
         ListChangesResponse changes = server.operator()
                 .listChanges(ListChangesRequest.newBuilder()
-                        .setService(service.ref())
+                        .setService(group.service(name))
                         .build());
         if (changes.getChangesCount() == 0) {
-            service.requireIn(server);
+            var unused = ServiceArgument.summaryIn(server, group.service(name));
         }
         Table table = new Table("TIME", "INSTANCE", "CHANGE", "REASON", "CLIENT", "APP");
         changes.getChangesList()

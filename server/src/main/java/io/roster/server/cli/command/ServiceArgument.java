@@ -34,14 +34,19 @@ final class ServiceArgument {
 
     /** Reads the service; fails if it does not exist. */
     ServiceSummary summaryIn(Connection server) {
+        return summaryIn(server, ref());
+    }
+
+    static ServiceSummary summaryIn(Connection server, ServiceRef service) {
         try {
             return server.registry()
-                    .getService(GetServiceRequest.newBuilder().setService(ref()).build());
+                    .getService(
+                            GetServiceRequest.newBuilder().setService(service).build());
         } catch (StatusRuntimeException refusal) {
             if (refusal.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw refusal;
             }
-            throw CommandException.notFound("Service " + label(ref()) + " was not found.");
+            throw CommandException.notFound("Service " + label(service) + " was not found.");
         }
     }
 

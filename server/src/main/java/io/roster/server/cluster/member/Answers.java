@@ -61,6 +61,15 @@ public record Answers<A>(Map<String, A> byServer, List<String> failed, List<Stri
         return new Answers<>(all, failed, disconnected);
     }
 
+    /** These answers, with the members that did not answer a related question counted as failed. */
+    public Answers<A> withSilent(List<String> members) {
+        List<String> all = Stream.concat(failed.stream(), members.stream())
+                .distinct()
+                .filter(each -> !disconnected.contains(each))
+                .toList();
+        return new Answers<>(byServer, all, disconnected);
+    }
+
     /** Converts each answer, given the name of its member. */
     public <B> Answers<B> map(BiFunction<String, A, B> conversion) {
         return new Answers<>(new TreeMap<>(Maps.transformEntries(byServer, conversion::apply)), failed, disconnected);

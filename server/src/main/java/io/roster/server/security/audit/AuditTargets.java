@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.audit;
 
+import com.google.common.base.Strings;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,12 +22,16 @@ public final class AuditTargets {
     private static final String INSTANCE = "instance ";
     private static final String OF_SERVICE = " of ";
     private static final String IN_NAMESPACE = " in namespace ";
+    private static final String IN_ALL_NAMESPACES = " in all namespaces";
     private static final String CONFIGURATIONS = " configurations in ";
     private static final String REVISION = "revision ";
 
     /** The first group is the namespace in a name, as in {@code public/DEFAULT_GROUP/orders}. */
     private static final Pattern NAMESPACE = Pattern.compile("(?:^|^" + INSTANCE + ".+?" + OF_SERVICE
             + ")([^/ ]+)/[^/]+/|(?:" + IN_NAMESPACE + "|" + CONFIGURATIONS + ")([^, ]+)");
+
+    private static final Pattern DRAIN = Pattern.compile("(ip|zone|app) (.+?)(?:(?:" + IN_ALL_NAMESPACES + "|"
+            + IN_NAMESPACE + "([^, ]+))(?:, group (.+?))?(?:, cluster (.+))?)?");
 
     private AuditTargets() {}
 
@@ -39,7 +45,7 @@ public final class AuditTargets {
             return drain.selector().toString();
         }
         return drain.selector()
-                + (scope.namespace().isEmpty() ? " in all namespaces" : IN_NAMESPACE + scope.namespace())
+                + (scope.namespace().isEmpty() ? IN_ALL_NAMESPACES : IN_NAMESPACE + scope.namespace())
                 + (scope.group().isEmpty() ? "" : ", group " + scope.group())
                 + (scope.cluster().isEmpty() ? "" : ", cluster " + scope.cluster());
     }
@@ -58,6 +64,26 @@ public final class AuditTargets {
     public static @Nullable String namespaceOf(AuditEvent event) {
         Matcher named = NAMESPACE.matcher(event.on());
         return named.find() ? Objects.requireNonNullElse(named.group(1), named.group(2)) : null;
+    }
+
+    /** Whether a target is this service or one of its instances. */
+    public static boolean names(String target, ServiceName service) {
+        return target.equals(service.toString())
+                || (target.startsWith(INSTANCE) && target.endsWith(OF_SERVICE + service));
+    }
+
+    /** Reads what {@link #drain} has written. Returns null for another target. */
+    public static @Nullable Drain drainOf(String target) {
+        Matcher parts = DRAIN.matcher(target);
+        if (!parts.matches()) {
+            return null;
+        }
+        return Drain.of(
+                new Drain.Selector(Drain.By.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), parts.group(2)),
+                new Drain.Scope(
+                        Strings.nullToEmpty(parts.group(3)),
+                        Strings.nullToEmpty(parts.group(4)),
+                        Strings.nullToEmpty(parts.group(5))));
     }
 
     /** Whether the event concerns a revision, or several configurations at once. */

@@ -267,6 +267,7 @@ class RoutePermissionsTest {
                 "roster.v1.Config/History",
                 "roster.v1.Config/Watch",
                 "roster.v1.Dependencies/GetDependencies",
+                "roster.v1.Overview/ListServiceConfigs",
                 "roster.v1.Registry/GetService",
                 "roster.v1.Registry/ListInstances",
                 "roster.v1.Registry/Watch");
@@ -277,6 +278,7 @@ class RoutePermissionsTest {
                 "roster.v1.Config/Import",
                 "roster.v1.Config/Publish",
                 "roster.v1.Config/Rollback",
+                "roster.v1.Overview/ListReachedServices",
                 "roster.v1.Secrets/Seal",
                 "roster.v1.Registry/RegisterInstance",
                 "roster.v1.Registry/DeregisterInstance",

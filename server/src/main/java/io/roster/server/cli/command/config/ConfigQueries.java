@@ -21,7 +21,6 @@ import io.roster.server.cli.command.common.NamespaceOption;
 import io.roster.server.cli.command.common.OutputFile;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
-import io.roster.server.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -163,33 +162,20 @@ public final class ConfigQueries {
             if (all.getListenersCount() == 0 && revision(server) == 0) {
                 throw notFound();
             }
-            Table table = new Table("ADDRESS", "APP", "REVISION", "UP TO DATE", "VERSION", "SERVER", "USER", "STATE");
+            Table table = new Table(
+                    "ADDRESS", "APP", "REVISION", "UP TO DATE", "VERSION", "CONNECTION", "SERVER", "USER", "STATE");
             all.getListenersList()
                     .forEach(each -> table.row(
-                            (each.getReportedIp().isEmpty() ? "" : each.getReportedIp() + " via ")
-                                    + (each.getPort() == 0
-                                            ? each.getAddress()
-                                            : Text.address(each.getAddress(), each.getPort())),
-                            each.getApp(),
+                            ListenerText.name(each).getAddress(),
+                            ListenerText.name(each).getApp(),
                             each.getRevision(),
                             each.getCurrent() && each.getState() != ConfigListener.State.STATE_REJECTED ? "yes" : "no",
                             VersionText.assigned(each.getGray()),
+                            ListenerText.connection(each),
                             each.getServer(),
                             each.getUser(),
-                            state(each)));
+                            ListenerText.state(each)));
             print(all, table, out);
-        }
-
-        private static String state(ConfigListener listener) {
-            return switch (listener.getState()) {
-                case STATE_BEHIND -> "behind";
-                case STATE_DELIVERED -> "delivered";
-                case STATE_APPLIED -> "applied";
-                case STATE_NEEDS_RESTART ->
-                    "needs a restart: " + String.join(", ", listener.getRestartPropertiesList());
-                case STATE_REJECTED -> "rejected: " + listener.getError();
-                case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
-            };
         }
 
         @Override

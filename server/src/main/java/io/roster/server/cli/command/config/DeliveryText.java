@@ -39,6 +39,9 @@ public final class DeliveryText {
             boolean isInherited = !each.getNamespace().equals(summary.getKey().getNamespace());
             lines.add("  " + each.getListeners() + " rejected" + (isInherited ? " in " + each.getNamespace() : "")
                     + ": " + each.getReason());
+            if (each.getNamesCount() > 0) {
+                lines.add("    " + ListenerText.names(each.getNamesList(), each.getListeners()));
+            }
         }
         int unnamed = summary.getRejected()
                 - summary.getRejectionsList().stream()
@@ -46,6 +49,10 @@ public final class DeliveryText {
                         .sum();
         if (unnamed > 0) {
             lines.add("  " + unnamed + " rejected for other reasons, or in namespaces where you may not write");
+        }
+        if (summary.getRestartNamesCount() > 0) {
+            lines.add("  Waiting for a restart: "
+                    + ListenerText.names(summary.getRestartNamesList(), summary.getNeedsRestart()));
         }
         return lines;
     }

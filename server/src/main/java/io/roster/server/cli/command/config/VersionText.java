@@ -7,12 +7,12 @@ import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Steps;
 
 /** Describes the versions of a configuration for people. Stateless. */
-final class VersionText {
+public final class VersionText {
 
     private VersionText() {}
 
     /** What an entry of the history did. */
-    static String change(Configuration version) {
+    public static String change(Configuration version) {
         String verb = version.getRemoved() ? "deleted" : "published";
         if (version.getGray().isEmpty()) {
             return verb;
@@ -25,7 +25,7 @@ final class VersionText {
     }
 
     /** The version that a listener should have, from the name of its gray version. */
-    static String assigned(String gray) {
+    public static String assigned(String gray) {
         if (gray.isEmpty()) {
             return "stable";
         }

@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.command.config;
+
+import io.roster.proto.v1.ConfigListener;
+import io.roster.proto.v1.ListenerName;
+import io.roster.server.text.Text;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Describes listeners for people. Stateless. */
+public final class ListenerText {
+
+    private ListenerText() {}
+
+    public static String state(ConfigListener listener) {
+        return switch (listener.getState()) {
+            case STATE_BEHIND -> "behind";
+            case STATE_DELIVERED -> "delivered";
+            case STATE_APPLIED -> "applied";
+            case STATE_NEEDS_RESTART -> "needs a restart: " + String.join(", ", listener.getRestartPropertiesList());
+            case STATE_REJECTED -> "rejected: " + listener.getError();
+            case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
+        };
+    }
+
+    /** A server before 0.6 does not know the instance. */
+    static ListenerName name(ConfigListener listener) {
+        if (listener.hasName()) {
+            return listener.getName();
+        }
+        return ListenerName.newBuilder()
+                .setApp(listener.getApp())
+                .setAddress(listener.getReportedIp().isEmpty() ? listener.getAddress() : listener.getReportedIp())
+                .build();
+    }
+
+    static String connection(ConfigListener listener) {
+        return (listener.getReportedIp().isEmpty() ? "" : listener.getReportedIp() + " via ")
+                + (listener.getPort() == 0
+                        ? listener.getAddress()
+                        : Text.address(listener.getAddress(), listener.getPort()));
+    }
+
+    /** Such as {@code orders at 10.0.0.7:8080 and 2 more}. */
+    static String names(List<ListenerName> names, int total) {
+        return names.stream()
+                        .map(each -> each.getApp().isEmpty()
+                                ? each.getAddress()
+                                : each.getApp() + " at " + each.getAddress())
+                        .collect(Collectors.joining(", "))
+                + (total > names.size() ? " and " + (total - names.size()) + " more" : "");
+    }
+}
