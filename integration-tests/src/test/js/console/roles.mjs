@@ -44,7 +44,7 @@ for (const [user, namespaces] of [['tester', ['staging', 'test']], ['configurer'
   await selector.waitFor();
   assert.deepEqual(await selector.locator('option').allTextContents(), ['All namespaces', ...namespaces]);
   await selectNamespace(namespaces.at(-1));
-  assert.equal(await page.getByRole('link', { name: 'Deployments' }).count(), user === 'tester' ? 1 : 0);
+  assert.equal(await page.getByRole('link', { name: 'Traffic' }).count(), user === 'tester' ? 1 : 0);
   await selectNamespace('');
   await click('Log out');
 }

@@ -43,7 +43,7 @@ const sections = [
     ['diagnosis', t('Diagnosis'), Diagnosis, isOperator],
   ]],
   [t('Configurations'), [['configs', t('Configurations'), Configs]]],
-  [t('Deployments'), [
+  [t('Traffic'), [
     ['deployments', t('Drains'), Deployments, operatesNamespace],
     ['held', t('Suspended evictions'), HeldRemovals, isOperator],
   ]],

@@ -72,6 +72,7 @@ export default {
   'Config.GetRollout': '查看金丝雀发布',
   'Config.GetDelivery': '查看配置送达情况',
   'Config.ListListeners': '查看监听者',
+  'Overview.ListReachedServices': '查看受影响的服务',
   'Secrets.Seal': '密封敏感值',
   'Secrets.Reseal': '重新密封配置',
   'Secrets.ResealValue': '重新密封敏感值',

@@ -7,15 +7,18 @@ import { call } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { isInherited } from './config-versions.js';
+import { namesText } from './listener-name.js';
 import { silence, usePoll } from './poll.js';
 import { count, t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
+/** @import { Name } from './listener-name.js' */
 /**
  * A ConfigDelivery of the API.
  * @typedef {{ revision?: string, applied?: number, needsRestart?: number, delivered?: number, pending?: number,
  *   rejected?: number, otherVersion?: number, silentMembers?: string[], awaitsReconnects?: boolean,
- *   rejections?: { namespace: string, reason: string, listeners: number }[] }} Summary
+ *   rejections?: { namespace: string, reason: string, listeners: number, names?: Name[] }[],
+ *   restartNames?: Name[] }} Summary
  */
 
 const PAUSE_MS = 1500;
@@ -36,7 +39,8 @@ function useSummary(request) {
 /** The sentences about the listeners that have not rejected it. @param {Summary} summary */
 const sentencesOf = (summary) => [
   summary.applied && t('Applied: {0}.', count(summary.applied)),
-  summary.needsRestart && t('Waiting for a restart: {0}.', count(summary.needsRestart)),
+  summary.needsRestart && t('Waiting for a restart: {0}.',
+    summary.restartNames ? namesText(summary.restartNames, summary.needsRestart) : count(summary.needsRestart)),
   summary.delivered && t('Received, but cannot report whether they applied it: {0}.', count(summary.delivered)),
   summary.pending && t('Pending: {0}.', count(summary.pending)),
   summary.otherVersion && t('Other listeners, on another version: {0}.', count(summary.otherVersion)),
@@ -62,9 +66,10 @@ function Outcome({ config: { key }, version, isNew, children }) {
     return html`<div class="notice error" role="alert"><div>
         <strong>${t('{0}: {1} of {2} {2|listener|listeners} rejected it.', name, count(rejected), count(total))}</strong>
         ${' '}${sentencesOf(summary)}
-        <ul>${rejections.map(({ namespace, reason, listeners }) => html`<li>${namespace === key.namespace
+        <ul>${rejections.map(({ namespace, reason, listeners, names }) => html`<li>${namespace === key.namespace
           ? t('{0} rejected: {1}', count(listeners), reason)
-          : t('{0} rejected in {1}: {2}', count(listeners), namespace, reason)}</li>`)}</ul></div>
+          : t('{0} rejected in {1}: {2}', count(listeners), namespace, reason)}
+          ${names && html`<div>${namesText(names, listeners)}</div>`}</li>`)}</ul></div>
       ${children}</div>`;
   }
   if (!total && !isNew) return null;

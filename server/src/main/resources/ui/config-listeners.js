@@ -4,7 +4,10 @@
 // The applications that listen to a configuration.
 import { html } from './preact.js';
 import { incomplete } from './api.js';
+import { mayWrite } from './config-parts.js';
+import { ReachedServices } from './config-services.js';
 import { useOperatorCall } from './config-versions.js';
+import { nameOf, nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
@@ -14,7 +17,7 @@ import { count, t } from './text.js';
 /**
  * @typedef {{ address: string, port?: number, reportedIp?: string, app?: string, user?: string, revision?: string,
  *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean,
- *   restartProperties?: string[] }} Listener
+ *   restartProperties?: string[], name?: import('./listener-name.js').Name }} Listener
  */
 
 const MAX_NAMED = 20;
@@ -22,7 +25,7 @@ const MAX_NAMED = 20;
 const Denied = () => html`<p class="soft">${t('Only operators of this configuration can see its listeners.')}</p>`;
 
 /** @param {Listener} listener */
-function addressOf({ address: ip, port, reportedIp }) {
+function connectionOf({ address: ip, port, reportedIp }) {
   const connected = port ? address({ ip, port }) : ip;
   return reportedIp ? t('{0} via {1}', reportedIp, connected) : connected;
 }
@@ -37,13 +40,26 @@ function stateOf({ state, error, current, restartProperties = [] }) {
   return html`<${Badge} kind="good">${state === 'STATE_APPLIED' ? t('applied') : t('delivered')}<//>`;
 }
 
-/** @type {[string, (row: Listener) => unknown, string?][]} */
-const columns = [
-  [t('Address'), (row) => html`<span class="mono">${addressOf(row)}</span>`],
-  [t('Application'), (row) => row.app],
-  [t('User'), (row) => row.user],
+/** The version that a listener should have. @param {Listener} listener */
+function versionOf({ gray }) {
+  if (!gray) return t('Stable version');
+  return gray.startsWith('rollout_') ? t('Canary rollout') : t('Gray version {0}', gray);
+}
+
+/** @type {import('./table.js').Column<Listener>[]} */
+export const listenerColumns = [
+  [t('Application'), (row) => nameOf(row).app],
+  [t('Address'), (row) => html`<span class="mono">${nameOf(row).address}</span>`],
   [t('Current revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
-  [t('State'), (row) => html`${stateOf(row)} ${row.gray}`],
+  [t('Version'), versionOf],
+  [t('State'), stateOf],
+];
+
+/** @type {import('./table.js').Column<Listener>[]} */
+const columns = [
+  ...listenerColumns,
+  [t('User'), (row) => row.user],
+  [t('Connection'), (row) => html`<span class="mono soft">${connectionOf(row)}</span>`],
   [t('Server'), (row) => row.server ?? t('this server')],
 ];
 
@@ -58,6 +74,7 @@ export function Listeners({ config }) {
   /** @type {string[]} */
   const heirs = data?.inheritingNamespaces ?? [];
   return html`<section class="card config-stack"><${Failure} error=${error ?? incomplete(data)} />
+    ${mayWrite(config.key) && html`<${ReachedServices} configKey=${config.key} />`}
     ${isDenied && html`<${Denied} />`}
     ${rows.length > 0 && html`<p class=${current < rows.length ? 'bad' : 'soft'}>
       ${t('{0} of {1} {1|listener is|listeners are} up to date.', count(current), count(rows.length))}</p>`}
@@ -80,12 +97,13 @@ export function Recipients({ config, mode, gray, rule }) {
   const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);
   const matching = listeners.filter((each) => !rule || each.reached);
   const reached = matching.filter((each) => !kept.includes(each.gray))
-    .sort((one, other) => compare(sortKey(addressOf(one)), sortKey(addressOf(other))));
+    .sort((one, other) => compare(sortKey(nameText(nameOf(one))), sortKey(nameText(nameOf(other)))));
   const numbers = [count(reached.length), count(listeners.length)];
   return html`<${Failure} error=${error ?? incomplete(data)} />
+    <${ReachedServices} configKey=${config.key} rule=${rule} gray=${gray} deletion=${mode === 'delete'} />
     ${isDenied && html`<${Denied} />`}
     ${data?.inheritingNamespaces && html`<div class="notice">
-      ${t('It also reaches the inheriting namespaces {0}. Their listeners are not counted here.',
+      ${t('It also reaches the inheriting namespaces {0}. The list below omits their listeners.',
         data.inheritingNamespaces.join(', '))}</div>`}
     ${config.canary && ['all', 'delete'].includes(mode)
       && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
@@ -95,6 +113,6 @@ export function Recipients({ config, mode, gray, rule }) {
         ${matching.length > reached.length
           && ` ${t('Listeners that keep their gray version: {0}.', count(matching.length - reached.length))}`}</p>
       <ul class="recipients">
-        ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${each.app} <code>${addressOf(each)}</code></li>`)}
+        ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${nameText(nameOf(each))}</li>`)}
         ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}</ul>`}`;
 }

@@ -165,7 +165,7 @@ export function Deployments() {
     setEnded(null);
     reload();
   };
-  return html`<div class="head"><h1>${t('Deployments')}</h1><${Scope} namespace=${namespace()} /></div>
+  return html`<div class="head"><h1>${t('Drains')}</h1><${Scope} namespace=${namespace()} /></div>
     <${Rehearsal} onDrained=${onDrained} />
     <section class="card"><h2>${t('Active drains')}</h2><${Failure} error=${error} />
       ${ended && html`<${Success}>${t('The drain of {0} has ended.', ended.name)}<//>

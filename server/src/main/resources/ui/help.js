@@ -12,7 +12,7 @@ const tasks = [
   [t('Find out why an instance gets no calls'), 'troubleshooting.md',
     t('Open its service, and choose Explain in its row. For a failed call, use Services > Diagnosis.')],
   [t('Take a host or zone out of traffic'), 'deployments.md',
-    t('Under Deployments, choose Dry run to see what each service loses, then Drain. Undrain brings the instances back.')],
+    t('Under Traffic, choose Dry run to see what each service loses, then Drain. Undrain brings the instances back.')],
   [t('Change a configuration safely'), 'rollouts.md',
     t('Edit it, choose Publish, and select Canary rollout. If listeners fail, Roster rolls the change back. The tab History restores any earlier version.')],
   [t('Promote a change to another namespace'), 'console.md',

@@ -179,6 +179,7 @@ export function Progress() {
 const quote = (text) => (/^[\w.:/@=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
 const inGroup = ({ namespace, group }) => [...(namespace ? ['-n', namespace] : []), ...(group ? ['-g', group] : [])];
+const timelineOf = ({ service }) => service && ['changes', `--service=${service.name}`, ...inGroup(service)];
 const ofService = (command) => ({ service, instance }) => !service.name.startsWith('-') && [command, service.name,
   ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service)];
 const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
@@ -200,6 +201,8 @@ const commands = {
   'Operator/ListClaims': ofService('instances'),
   'Operator/GetPropagation': ofService('subscribers'),
   'Operator/ListChanges': ofService('changes'),
+  'Overview/GetTimeline': timelineOf,
+  'Overview/ListServiceConfigs': timelineOf,
   'Operator/Drain': ofService('drain'),
   'Diagnosis/ListCallers': ofService('callers'),
   'Diagnosis/CheckAddresses': () => ['addresses'],

@@ -66,7 +66,8 @@ export function Changes({ service }) {
   /** @type {Change[]} */
   const changes = data?.changes ?? [];
   const rows = changes.map((each) => ({ ...each, key: JSON.stringify([each.revision, each.instance]) }));
-  return html`<section class="card spaced"><${EarlierList} service=${service} /><${Failure} error=${error} />
+  return html`<section class="card spaced"><h2>${t('Instance changes in detail')}</h2>
+    <${EarlierList} service=${service} /><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Recent changes')} rows=${rows} columns=${columns}
       empty=${t('The list has not changed since {0}.', clock(data.knownSinceMs))} />`}</section>`;
 }

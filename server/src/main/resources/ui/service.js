@@ -11,9 +11,11 @@ import { Instances, ReadOnlyInstances } from './instances.js';
 import { Failure, may } from './parts.js';
 import { href } from './route.js';
 import { Changes } from './service-changes.js';
+import { ServiceConfigs } from './service-configs.js';
 import { ServiceSettings } from './service-settings.js';
 import { Tabs } from './tabs.js';
 import { count, t } from './text.js';
+import { Timeline } from './timeline.js';
 
 const Notices = ({ summary }) => [
   summary.selfPreservation && html`
@@ -32,15 +34,17 @@ export function Service({ service }) {
   const { namespace, group, name } = service;
   const search = { namespace, group, text: name?.split(/\s/)[0].slice(0, 256), pageSize: 1000 };
   const disabled = useDisabled(isOperator && summary ? search : null)(service);
-  const of = (Content) => () => html`<${Content} service=${service} />`;
+  const of = (Content) => () => html`<${Content} key=${JSON.stringify(service)} service=${service} />`;
   const settings = () => (summary
     ? html`<${ServiceSettings} summary=${summary} reload=${reload} />`
     : isMissing && html`<p class="card soft">${t('There is no such service.')}</p>`);
+  const changes = () => html`<div class="spaced">${of(Timeline)()}${isOperator && html`<${Changes} service=${service} />`}</div>`;
   const tabs = [
     ['instances', t('Instances'), of(isOperator ? Instances : ReadOnlyInstances)],
     isOperator && ['consumers', t('Consumers'), of(Consumers)],
     ['dependencies', t('Dependencies'), of(ServiceGraph)],
-    isOperator && ['changes', t('Recent changes'), of(Changes)],
+    ['configs', t('Configurations'), of(ServiceConfigs)],
+    ['changes', t('Recent changes'), changes],
     isOperator && ['settings', t('Settings'), settings],
   ];
   return html`<div class="head">

@@ -46,7 +46,7 @@ function translate({ code, arguments: parts = [], text = '' }) {
 export const fromServer = (text = '', coded = undefined) => (coded?.code && translate(coded)) || text;
 
 /** A fixed name of the audit log, such as an action, in the user's language. */
-export const auditName = (name = '') => (Object.hasOwn(auditNames, name) ? auditNames[name] : name);
+export const auditName = (name = '', english = name) => (Object.hasOwn(auditNames, name) ? auditNames[name] : english);
 
 /** A number that the server sends as text or leaves out if it is 0. */
 export const number = (value) => Number(value ?? 0);

@@ -125,6 +125,29 @@ class ConsoleIT {
     }
 
     @Test
+    void servicesAndConfigurationsLeadToEachOther() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient one = server.client().app("orders").build();
+                RosterClient billing = server.client().app("billing").build();
+                RosterClient job = server.client().app("report").build()) {
+            one.configs().publish("shop.yaml", "limit: 5");
+            one.configs().publish("orders.yaml", "pool: 5");
+            one.registerInstance("orders", "127.0.0.11", 8080);
+            one.registerInstance("orders", "127.0.0.12", 8080);
+            billing.registerInstance("billing", "127.0.0.13", 8080);
+            one.configs().subscribe("orders.yaml", config -> {});
+            for (RosterClient each : List.of(one, billing, job)) {
+                each.configs().subscribe("shop.yaml", config -> {
+                    if (config.isPresent() && config.get().content().contains("900")) {
+                        throw new IllegalArgumentException("the limit is too high");
+                    }
+                });
+            }
+            run("changes", server.port());
+        }
+    }
+
+    @Test
     void aRejectedPublicationShowsItsReasonAndCanBeRestored() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient one = server.client().build();

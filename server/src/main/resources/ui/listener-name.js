@@ -1,0 +1,20 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The one name of a listener's process: its application, and the address of its instance.
+import { count, t } from './text.js';
+
+/** @typedef {{ app?: string, address: string }} Name */
+
+/**
+ * A server before 0.6 does not know the instance.
+ * @type {(listener: { name?: Name, app?: string, address: string, reportedIp?: string }) => Name}
+ */
+export const nameOf = ({ name, app, address, reportedIp }) => name ?? { app, address: reportedIp ?? address };
+
+/** @type {(name: Name) => string} */
+export const nameText = ({ app, address }) => (app ? t('{0} at {1}', app, address) : address);
+
+/** @type {(names: Name[], total: number) => string} */
+export const namesText = (names, total) => names.map(nameText).join(', ')
+  + (total > names.length ? ` ${t('and {0} more', count(total - names.length))}` : '');
