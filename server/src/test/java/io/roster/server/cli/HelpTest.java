@@ -74,6 +74,13 @@ class HelpTest {
     }
 
     @Test
+    void theOwnOptionsOfACommandComeFirst() {
+        assertThat(help("rollout start"))
+                .containsSubsequence("--steps=", "--deadline=", "--namespace=", "--server=", "--help");
+        assertThat(help("drain")).containsSubsequence("--zone=", "--server=");
+    }
+
+    @Test
     void eachExampleSaysWhatItDoesAndParses() {
         Examples.all().forEach((name, examples) -> {
             assertThat(name).isIn(commands());

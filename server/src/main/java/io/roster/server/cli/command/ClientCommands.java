@@ -273,7 +273,7 @@ public final class ClientCommands {
                 CompletableFuture.supplyAsync(ServerSummary::getDescriptor, task -> new Thread(task).start());
         CommandLine parser = parse(name, after(name, arguments)).setErr(err);
         if (parser.isUsageHelpRequested()) {
-            parser.usage(out);
+            parser.setHelpFactory(OptionOrder::new).usage(out);
             out.print(Examples.help(name));
             out.flush();
             return 0;
