@@ -72,6 +72,7 @@ export const chinese = {
   'Unhealthy': '不健康',
   'Unknown state': '未知状态',
   'Use the arrow keys to go to a service, and Enter to open it.': '用方向键在服务间移动，按回车键进入。',
+  'Use the example for Spring Boot': '使用 Spring Boot 示例',
   'Asked {0} of {1} {1|client|clients} to cut over.': '已请求 {1} 个客户端中的 {0} 个切换到这里。',
   'Asked {0} of {1} {1|client|clients} to return to the source registry.':
     '已请求 {1} 个客户端中的 {0} 个切回源注册中心。',

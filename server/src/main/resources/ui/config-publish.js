@@ -10,7 +10,7 @@ import { Recipients } from './config-listeners.js';
 import { Review } from './config-review.js';
 import { chosenType, isInherited, ownRevision } from './config-versions.js';
 import { Failure } from './parts.js';
-import { RolloutFields, startRollout } from './rollout.js';
+import { RolloutFields, startRollout } from './rollout-form.js';
 import { t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */

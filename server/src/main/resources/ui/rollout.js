@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The rollout of a configuration: its form and its progress.
+// The rollout of a configuration: its progress and its outcome.
 import { html } from './preact.js';
 import { call, useCall } from './api.js';
 import { isInherited, useContent } from './config-versions.js';
@@ -20,8 +20,6 @@ const failureKinds = {
   KIND_STOPPED_EARLY: t('stopped early'),
 };
 
-const exclusion = (typed) => (typed.startsWith('user:') ? { user: typed.slice('user:'.length) } : { client: typed });
-
 const reasonOf = ({ reason = '', codedReason }) => fromServer(reason, codedReason);
 
 const progress = (rollout) => t('Step {0} %: {1} of {2} {2|listener|listeners} reached, healthy for {3} of the required {4}.',
@@ -34,24 +32,6 @@ function reports({ reached, applied, needsRestart }) {
     received > 0 && t('Received, but not reported as applied: {0}.', count(received)),
     number(needsRestart) > 0 && t('Waiting for a restart: {0}.', count(needsRestart)),
   ].filter(Boolean).join(' ');
-}
-
-/** The fields that startRollout reads. */
-export const RolloutFields = () => html`
-  <p class="soft">${t('Each step gives the change to a share of the listeners, which must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
-  <div class="row">
-    <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
-    <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, user:NAME" /></label></div>
-  <div class="row">
-    <label class="wide">${t('Roll back if this PromQL query returns a result')}<input name="failIf" class="mono" maxlength="2000"
-      placeholder=${'rate(errors_total{instance=~"$instances"}[1m]) > 1'} /></label>
-    <label>${t('Deadline of each step, in minutes')}<input name="deadline" type="number" min="0.01" step="any" /></label></div>`;
-
-/** @param {object} publish @param {Record<string, string>} fields */
-export async function startRollout(publish, { steps, excluded, failIf, deadline }) {
-  const exclusions = excluded.split(',').map((each) => each.trim()).filter(Boolean).map(exclusion);
-  const criteria = { failIf: failIf.trim() || undefined, deadlineMs: Math.round(Number(deadline) * 60000) || undefined };
-  return call('Config/StartRollout', { publish, steps, exclusions, ...criteria });
 }
 
 const Steps = ({ rollout }) => html`<ol class="rollout-steps" aria-label=${t('Steps')}>

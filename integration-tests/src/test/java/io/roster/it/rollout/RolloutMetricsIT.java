@@ -12,6 +12,7 @@ import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.it.fixture.DebianProgram;
+import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.server.TestServer;
 import io.roster.server.cli.command.ClientCommands;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,13 +74,18 @@ class RolloutMetricsIT {
             Process prometheus = start(program, canary.target(label) + other.target("127.0.1.11:9100"));
             try {
                 awaitSeries(query.replace("$instances", ".+"), "127.0.1.11:9100");
-                awaitSeries("http_server_requests_seconds_count", label);
+                awaitSeries("rate(http_server_requests_seconds_count[4m])", label);
 
                 assertThat(rollOut(server, GOOD, "50%:2s", query + " >", 1)).contains("not started", "parse error");
                 assertThat(rollOut(server, GOOD, "50%:2s", query.replace("_count", "_cuont"), 1))
                         .contains("even without the new content");
+                // A range below the scrape interval has at most one sample, although the metric exists.
+                assertThat(rollOut(server, BAD, "50%:2s", query.replace("[4m]", "[500ms]"), 1))
+                        .contains("even without the new content");
 
-                assertThat(rollOut(server, GOOD, "50%:2s", query, 0)).contains("Published for all");
+                assertThat(rollOut(server, GOOD, "50%:2s", query, 0))
+                        .contains("Published for all")
+                        .doesNotContain("no guard");
                 canary.client.configs().publish(CONFIG, OLD);
                 other.awaitContent(OLD);
 
@@ -88,6 +95,29 @@ class RolloutMetricsIT {
             } finally {
                 prometheus.destroyForcibly().waitFor();
             }
+        }
+    }
+
+    /** Prometheus's own test tool supplies the samples, so the minutes take no time. */
+    @Test
+    void atTheDefaultScrapeIntervalTheQueryFindsErrorsAndMissingSamples() throws Exception {
+        Path test = Files.writeString(folder.resolve("test.yml"), """
+            tests:
+              - interval: 1m
+                input_series:
+                  - {series: 'http_server_requests_seconds_count{instance="a",status="200"}', values: 0+60x5 300+0x5}
+                  - {series: 'http_server_requests_seconds_count{instance="a",status="500"}', values: _x6 60+60x5}
+                promql_expr_test:
+                  - {expr: 'QUERY', eval_time: 30s, exp_samples: [{labels: '{}', value: 1}]}
+                  - {expr: 'QUERY', eval_time: 4m30s, exp_samples: []}
+                  - {expr: 'QUERY', eval_time: 9m30s, exp_samples: [{labels: '{instance="a"}', value: 1}]}
+            """.replace(
+                        "QUERY", queryOfTheManual().replace("$instances", "a").replace('\n', ' ')));
+
+        try (ExternalProgram tool =
+                ExternalProgram.start(List.of(DebianProgram.find("promtool"), "test", "rules", test.toString()))) {
+            assertThat(tool.awaitEnd(Timeouts.PROCESS)).isTrue();
+            assertThat(tool.exitCode()).as("%s", tool).isZero();
         }
     }
 

@@ -25,7 +25,7 @@ class HelpTest {
     private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
 
     /** The command in a line for a shell, without its redirections. */
-    private static final Pattern COMMAND = Pattern.compile("(?:^|[ (])roster ([^|<>)]*)");
+    private static final Pattern COMMAND = Pattern.compile("(?:^|[ (])roster ((?:'[^']*'|[^|<>)])*)");
 
     static List<String> commands() {
         return Stream.of(ClientCommands.names(), Commands.LOCAL, List.of(CredentialCommands.NEW_KEY))

@@ -35,6 +35,15 @@ record Query(String template, String instances) {
     /** Clients choose their addresses. One with any other character is left out. */
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:-]{1,253}");
 
+    /** PromQL's three kinds of strings, and its comments. */
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|`[^`]*`?|#[^\r\n]*");
+
+    private static final Pattern GUARD = Pattern.compile("(?<![\\w:])absent(_over_time)?\\s*\\(");
+
+    /** Four of Prometheus's default scrape intervals: it must find a new client, and a rate needs two samples. */
+    private static final long FIRST_RATE_MS = 240_000;
+
     private static final String ANY_PORT = "(:[0-9]+)?";
     private static final String NO_INSTANCE = "none[.]invalid";
 
@@ -71,18 +80,24 @@ record Query(String template, String instances) {
 
     /** The progress without the clients that have just started: a query for absent series would fail them. */
     static Progress scraped(Rollout rollout, long nowMs) {
-        long firstScrapeMs = Math.min(Rules.RESTART_MS, rollout.step().timeMs() / 2);
+        long firstRateMs = Math.min(FIRST_RATE_MS, rollout.step().timeMs() / 2);
         return rollout.progress()
                 .withPlaces(rollout.progress().places().stream()
                         .filter(place -> !place.has(Place.Mark.STARTING))
                         .filter(place ->
-                                !place.has(Place.Mark.TESTS_STARTUP) || nowMs - place.chosenMs() >= firstScrapeMs)
+                                !place.has(Place.Mark.TESTS_STARTUP) || nowMs - place.chosenMs() >= firstRateMs)
                         .toList());
     }
 
     /** Whether it has {@code =} in place of {@code =~}. It would match no series, and so always pass. */
     static boolean comparesAsString(String template) {
         return COMPARED_AS_STRING.matcher(template).find();
+    }
+
+    /** Whether it calls {@code absent} or {@code absent_over_time}. Otherwise it passes when its data is missing. */
+    static boolean hasGuard(String template) {
+        return GUARD.matcher(STRING_OR_COMMENT.matcher(template).replaceAll(" "))
+                .find();
     }
 
     /** Whether it asks about the chosen instances and names none. Its result then says nothing about them. */

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * The examples in the help of all commands, from the resource {@code examples.txt}. There, a line {@code [COMMAND]} is followed
- * by pairs of lines: a comment that says what an example does, and the example. Stateless.
+ * by pairs of lines: a comment that says what an example does, and the example. Indented lines
+ * continue an example. Stateless.
  */
 public final class Examples {
 
@@ -33,6 +34,9 @@ public final class Examples {
                 current = all.computeIfAbsent(line.substring(1, line.length() - 1), command -> new ArrayList<>());
             } else if (line.startsWith("# ")) {
                 purpose = line.substring(2);
+            } else if (line.startsWith(" ")) {
+                Example begun = current.remove(current.size() - 1);
+                current.add(new Example(begun.purpose(), begun.line() + '\n' + line));
             } else if (!line.isEmpty()) {
                 current.add(new Example(purpose, line));
                 purpose = "";

@@ -372,7 +372,7 @@ class JudgeTest {
         start(CART, 10, "10%:10m,100%:10m");
         SimulatedClient started = site.launch(CART, site.newAddress());
 
-        site.advance(50_000);
+        site.advance(230_000);
         assertThat(Query.scraped(site.rollout(), site.nowMs).places()).isEmpty();
         site.advance(10_000);
         assertThat(Query.scraped(site.rollout(), site.nowMs).reaches(started.identity()))

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.admin.rollout.Observation.Instance;
 import io.roster.server.admin.rollout.Observation.Listener;
+import io.roster.server.cli.command.Examples;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.Place;
 import io.roster.server.config.Rollout.Progress;
 import io.roster.server.core.model.ServiceName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +74,46 @@ class QueryTest {
         chosen("b");
 
         assertThat(query().text()).isEqualTo("up{instance=~\"(b(:[0-9]+)?)\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "absent(up)",
+                "a or absent_over_time (a[4m])",
+                "a{b=\"#\\\"\"} or absent(a)",
+                "a{b=`\\`} or absent(a)",
+                "a # it's rare\nor absent # why\n(a)"
+            })
+    void aCallOfAbsentIsAGuard(String query) {
+        assertThat(Query.hasGuard(query)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "up == 0",
+                "absent > 0",
+                "not_absent(a)",
+                "a # or absent(a)",
+                "a{b=\"\\\"absent(a)\"}",
+                "a{b='absent(a)'}",
+                "a{b=`\nabsent(a)`}"
+            })
+    void theWordAbsentElsewhereIsNoGuard(String query) {
+        assertThat(Query.hasGuard(query)).isFalse();
+    }
+
+    @Test
+    void theManualTheHelpAndTheConsoleHaveTheSameGuardedExample() throws IOException {
+        String example = Files.readString(Path.of("docs/rollouts.md"))
+                .split("```promql\n", 2)[1]
+                .split("\n```", 2)[0];
+
+        assertThat(Query.hasGuard(example)).isTrue();
+        assertThat(Examples.help("rollout start")).containsIgnoringWhitespaces("'" + example + "'");
+        assertThat(Files.readString(Path.of("src/main/resources/ui/rollout-form.js")))
+                .contains('`' + example + '`');
     }
 
     private void chosen(String address, String... instances) {
