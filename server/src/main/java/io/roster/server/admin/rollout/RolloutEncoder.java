@@ -34,6 +34,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
                 .setSteps(status.rollout().steps().text())
                 .setFailIf(status.rollout().criteria().failIf())
                 .setDeadlineMs(status.rollout().criteria().deadlineMs())
+                .setRequireStart(status.rollout().criteria().requiresStart())
                 .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision());
         Sentences.set(reason(), message::setReason, message::setCodedReason);
         message.getKeyBuilder()
@@ -65,23 +66,25 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
         progress().places().stream()
                 .filter(place -> isVisible.test(place.client()) && progress().reaches(place.client()))
                 .limit(MAX_CLIENTS)
-                .forEach(place -> message.addChosen(client(place.client(), place.application())));
+                .forEach(place -> message.addChosen(client(place.client(), place.application(), place.instance())));
         List<Failure> failures = progress().failures().stream()
                 .filter(failure -> isVisible.test(failure.client()))
                 .distinct()
                 .toList();
         for (Failure failure : failures) {
             RolloutFailure.Builder encoded = message.addFailuresBuilder()
-                    .setClient(client(failure.client(), failure.application()))
+                    .setClient(client(failure.client(), failure.application(), failure.instance()))
                     .setKind(RolloutFailure.Kind.valueOf("KIND_" + failure.kind()));
             Sentences.set(failure.detail(), encoded::setDetail, encoded::setCodedDetail);
         }
         for (Exclusion each : progress().exclusions()) {
             RolloutExclusion.Builder exclusion = RolloutExclusion.newBuilder();
             message.addExclusions(
-                    each.kind() == Exclusion.Kind.USER
-                            ? exclusion.setUser(each.value())
-                            : exclusion.setClient(each.value()));
+                    switch (each.kind()) {
+                        case CLIENT -> exclusion.setClient(each.value());
+                        case USER -> exclusion.setUser(each.value());
+                        case APP -> exclusion.setApp(each.value());
+                    });
         }
         return message;
     }
@@ -105,12 +108,13 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
         return status.rollout().progress();
     }
 
-    private static RolloutClient.Builder client(ListenerIdentity client, String application) {
+    private static RolloutClient.Builder client(ListenerIdentity client, String application, String instance) {
         return RolloutClient.newBuilder()
                 .setId(client.id())
                 .setNamespace(client.namespace())
                 .setUser(client.user())
                 .setApp(application)
-                .setAddress(client.address());
+                .setAddress(client.address())
+                .setInstance(instance);
     }
 }

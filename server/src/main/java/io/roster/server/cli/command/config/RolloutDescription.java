@@ -82,11 +82,14 @@ final class RolloutDescription {
         return rollout.getPaused() ? "paused" : "running";
     }
 
-    /** Prints the query and the deadline, if they were given. */
+    /** Prints the criteria that were given. */
     static void printCriteria(Rollout rollout, PrintWriter out) {
         if (!rollout.getFailIf().isEmpty()) {
             out.println(
                     "Fails if: " + Table.printable(rollout.getFailIf().strip().replaceAll("\\s*\\R\\s*", " ")));
+        }
+        if (rollout.getRequireStart()) {
+            out.println("Requires a start with the content if a value needs a restart.");
         }
         if (rollout.getDeadlineMs() != 0) {
             out.println("Deadline of each step: " + Durations.canonical(rollout.getDeadlineMs()));
@@ -101,7 +104,7 @@ final class RolloutDescription {
                 .forEach(failure ->
                         add(table, failure.getClient(), Table.words(failure.getKind()), failure.getDetail()));
         rollout.getExclusionsList()
-                .forEach(each -> table.row(each.getClient(), each.getUser(), "", "", "", "excluded", ""));
+                .forEach(each -> table.row(each.getClient(), each.getUser(), "", each.getApp(), "", "excluded", ""));
         if (rollout.getChosenCount() + rollout.getFailuresCount() + rollout.getExclusionsCount() > 0) {
             table.print(out);
         }
@@ -113,7 +116,7 @@ final class RolloutDescription {
                 client.getUser(),
                 client.getNamespace(),
                 client.getApp(),
-                client.getAddress(),
+                client.getInstance().isEmpty() ? client.getAddress() : client.getInstance(),
                 state,
                 detail);
     }
