@@ -38,6 +38,7 @@ export const chinese = {
   'Affected consumers': '受影响的消费者',
   'Affected consumers: {0}.': '受影响的消费者：{0}。',
   'All changes': '全部修改',
+  'All clients of {0} return to the stable version, and their health no longer affects the rollout.': '{0} 的所有客户端将恢复为稳定版本，其健康状况不再影响此次发布。',
   'Details': '详情',
   'Disabled': '已禁用',
   'Disconnected': '已断开连接',
@@ -206,6 +207,7 @@ export const chinese = {
   'Ends': '结束方式',
   'Enter a weight, or a metadata key with its value.': '请输入权重，或元数据的键和值。',
   'Ephemeral instances': '临时实例',
+  'Exclude the application': '排除该应用',
   'Exclude': '排除',
   'Excluded clients': '排除的客户端',
   'Existing configurations': '已存在的配置',
@@ -254,6 +256,7 @@ export const chinese = {
   'Host (IP address)': '主机（IP 地址）',
   'Host {0}': '主机 {0}',
   'ID': 'ID',
+  'If a value needs a restart, wait until a client has started with it': '若配置值需要重启才能生效，则等待有客户端使用该值启动',
   'If a parent namespace has the same configuration, the listeners get that one.':
     '如果父命名空间有同名配置，监听者将改用该配置。',
   'If a service loses many instances at once, a network partition is more likely than a mass crash. The server then suspends some evictions for a while. If you know the cause, resolve them here.':
@@ -266,8 +269,8 @@ export const chinese = {
   'In the editor, choose Seal a value. The server must run with --secret-keys.':
     '在编辑器中选择“密封敏感值”。服务器必须使用 --secret-keys 启动。',
   'In the release archive': '在发行包中',
-  'Each step gives the change to a share of the listeners, which must stay healthy for the given time. If they fail, the change is rolled back.':
-    '每个阶段将变更推送给一定比例的监听者，它们必须在规定时间内保持健康；如果失败，变更会自动回滚。',
+  'Each step gives the change to a share of the listeners of each application, which must stay healthy for the given time. If they fail, the change is rolled back.':
+    '每个阶段将变更下发给各应用的一部分监听者，它们须在指定时间内保持健康。若出现故障，变更将被回滚。',
   'Incomplete messages': '未接收完的消息',
   'Incomplete: no response from {0} (down or busy).': '结果不完整：{0} 没有响应（已停止或繁忙）。',
   'Incomplete: the service has too many instances or configurations.': '结果不完整：该服务的实例或配置过多。',
@@ -470,6 +473,7 @@ export const chinese = {
   'Repairs': '修复次数',
   'Repeat password': '再次输入',
   'Replication lag': '复制延迟',
+  'Requires a start with the content if a value needs a restart.': '若配置值需要重启才能生效，则须有客户端使用新内容启动。',
   'Restore': '恢复',
   'Restore revision {0}': '恢复到修订号 {0}',
   'Restore the previous content': '恢复上一个版本',
@@ -697,6 +701,7 @@ export const chinese = {
   'Undrain {0}': '恢复 {0} 的流量',
   'Unhealthy instances': '不健康实例',
   'Unread responses': '未读取的响应',
+  'Until all servers are upgraded, a rollout cannot wait for a client to start with the content.': '所有服务器升级之前，金丝雀发布无法等待客户端使用新内容启动。',
   'Unused services': '未使用的服务',
   'Use their value': '使用对方的值',
   'Usage by user or token': '各用户或令牌的用量',
@@ -914,6 +919,7 @@ export const chinese = {
     '本次金丝雀发布开始后，{0} 发布了修订号 {1}。完成发布将覆盖该变更。',
   '{0} in namespace {1}': '{0}（命名空间 {1}）',
   'Not cut over: {0}.': '{0} 个未切换。',
+  'Not fully tested, but published for all: {0}.': '未经完整测试，但已全量发布：{0}。',
   '{0} in {1}': '{1}：{0}',
   '{0} since {1}: {2}': '{0}（自 {1} 起）：{2}',
   '{0} {0|instance|instances}': '{0} 个实例',

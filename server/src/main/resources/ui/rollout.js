@@ -4,10 +4,12 @@
 // The rollout of a configuration: its progress and its outcome.
 import { html } from './preact.js';
 import { call, useCall } from './api.js';
+import { Warnings } from './config-check.js';
 import { isInherited, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
 import { OutdatedClients } from './outdated-clients.js';
 import { Action, Failure, Table } from './parts.js';
+import { warningsOfStart } from './rollout-form.js';
 import { configHref } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
 
@@ -21,6 +23,14 @@ const failureKinds = {
 };
 
 const reasonOf = ({ reason = '', codedReason }) => fromServer(reason, codedReason);
+
+/** The CSS class and the text for a rollout that has ended. */
+function outcomeOf(rollout) {
+  const reason = reasonOf(rollout);
+  if (rollout.state !== 'STATE_FINISHED') return ['bad', t('Rolled back: {0}.', reason)];
+  if (rollout.codedReason?.code === 'UNTESTED_FIRST') return ['warn', t('Not fully tested, but published for all: {0}.', reason)];
+  return ['good', t('Published for all; {0}.', reason)];
+}
 
 const progress = (rollout) => t('Step {0} %: {1} of {2} {2|listener|listeners} reached, healthy for {3} of the required {4}.',
   number(rollout.percent), count(rollout.reached), count(rollout.programs), duration(rollout.healthyMs), duration(rollout.stepMs));
@@ -61,15 +71,17 @@ function Clients({ rollout, change }) {
   const rows = [
     ...(rollout.failures ?? []).map(({ client, kind, detail, codedDetail }) => ({ ...client, state: failureKinds[kind], detail, codedDetail })),
     ...(rollout.chosen ?? []).map((client) => ({ ...client, state: t('chosen'), isChosen: true })),
-    ...(rollout.exclusions ?? []).map(({ client, user }) => ({ id: client, user, state: t('excluded') })),
-  ].map((row) => ({ ...row, key: [row.id, row.user, row.state, row.detail].join() }));
+    ...(rollout.exclusions ?? []).map(({ client, user, app }) => ({ id: client, user, app, state: t('excluded') })),
+  ].map((row) => ({ ...row, key: [row.id, row.user, row.app, row.state, row.detail].join() }));
   return rows.length > 0 && html`<${Table} caption=${t('Canary rollout')} rows=${rows} columns=${[
-    [t('Client'), (row) => html`${row.app} ${row.address} <span class="meta mono">${row.id}</span>`],
+    [t('Client'), (row) => html`${row.app} ${row.instance || row.address} <span class="meta mono">${row.id}</span>`],
     [t('User'), (row) => row.user],
     [t('Namespace'), (row) => row.namespace],
     [t('State'), (row) => html`${row.state} ${row.detail && html`<span class="meta">${fromServer(row.detail, row.codedDetail)}</span>`}`],
     ['', (row) => row.isChosen && html`<${Action} question=${t('This client returns to the stable version, and its health no longer affects the rollout.')}
-      run=${change('ExcludeFromRollout', { exclusion: { client: row.id } })}>${t('Exclude')}<//>`, 'actions'],
+      run=${change('ExcludeFromRollout', { exclusion: { client: row.id } })}>${t('Exclude')}<//>
+      ${row.app && html` <${Action} question=${t('All clients of {0} return to the stable version, and their health no longer affects the rollout.', row.app)}
+        run=${change('ExcludeFromRollout', { exclusion: { app: row.app } })}>${t('Exclude the application')}<//>`}`, 'actions'],
   ]} />`;
 }
 
@@ -80,8 +92,7 @@ export function Rollout({ config, data, reload }) {
   };
   const reason = reasonOf(data);
   const isRunning = data.state === 'STATE_RUNNING';
-  const isFinished = data.state === 'STATE_FINISHED';
-  const outcome = isFinished ? t('Published for all; {0}.', reason) : t('Rolled back: {0}.', reason);
+  const [tone, outcome] = outcomeOf(data);
   const promotion = html`${t('All listeners get this content at once.')}
     <${NewerAncestor} config=${config} /><${Changes} config=${config} />`;
   return html`<section class="card config-stack rollout">
@@ -90,12 +101,13 @@ export function Rollout({ config, data, reload }) {
         <${Action} run=${change(data.paused ? 'ResumeRollout' : 'PauseRollout')}>${data.paused ? t('Resume') : t('Pause')}<//>
         <${Action} question=${t('These listeners return to the stable version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
         <${Action} question=${promotion} run=${change('EndRollout', { finish: true })}>${t('Publish for all')}<//></div>`}</div>
-    ${isRunning && html`<${NewerAncestor} config=${config} /><${Steps} rollout=${data} />
+    ${isRunning && html`<${NewerAncestor} config=${config} /><${Warnings} ...${warningsOfStart(data)} /><${Steps} rollout=${data} />
       <p>${progress(data)} ${reports(data)} ${reason}</p>
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
-    <p role="status" class=${isFinished ? 'good' : 'bad'}>${!isRunning && outcome}</p>
+    <p role="status" class=${tone}>${!isRunning && outcome}</p>
     ${!isRunning && html`<${OutdatedClients} configKey=${config.key} />`}
     ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
+    ${data.requireStart && html`<p>${t('Requires a start with the content if a value needs a restart.')}</p>`}
     ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
     <${Clients} rollout=${data} change=${change} />
   </section>`;

@@ -167,6 +167,19 @@ class ConsoleIT {
     }
 
     @Test
+    void aRolloutRequiresAStartAndExcludesAnApplication() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient report = server.client().app("report").build()) {
+            report.registerInstance("report", "127.0.0.9", 8080);
+            report.configs().publish("shop.yaml", "limit: 5");
+            AcknowledgingConfigListener listener =
+                    (config, acknowledgement) -> acknowledgement.needsRestart(List.of("limit"));
+            report.configs().subscribe("shop.yaml", listener);
+            run("rollout", server.port());
+        }
+    }
+
+    @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run("proxy", server.port());

@@ -139,7 +139,9 @@ class TutorialIT {
 
     private static void rollBackABadCanary(TutorialTerminal terminal) throws IOException {
         Packages.Result bad = terminal.run();
-        assertThat(bad.output()).contains("the discount must be from 0 to 50, but is 90");
+        assertThat(bad.output())
+                .contains("the discount must be from 0 to 50, but is 90")
+                .containsPattern("orders at 127.0.0.1:808[34]");
         assertThat(bad.exitCode()).as(bad.output()).isEqualTo(3);
         terminal.runAsShown();
         assertThat(List.of(terminal.file("orders-8083.log"), terminal.file("orders-8084.log")))

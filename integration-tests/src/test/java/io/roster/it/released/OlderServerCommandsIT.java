@@ -86,6 +86,25 @@ class OlderServerCommandsIT {
         }
     }
 
+    /** Release 0.5 would promote without a start. */
+    @Test
+    void optionsAboutApplicationsThatAServerLacksChangeNothing(@TempDir Path folder) throws Exception {
+        Path released = RELEASED.resolveSibling("0.5.jar");
+        assumeTrue(Files.exists(released), "the released server 0.5 is not built");
+        Path file = Files.writeString(folder.resolve("a.yaml"), "a: 1");
+        try (RosterProcess server = RosterProcess.startOn(
+                RosterProcess.freePorts(), Map.of(RosterProcess.SERVER_JAR, released.toString()))) {
+            for (String line : List.of(
+                    "rollout start a.yaml " + file + " --detach --require-start",
+                    "config apply " + folder + " --rollout=100%:1s --exclude=app:report",
+                    "rollout exclude a.yaml app:report")) {
+                assertThat(run(server.port(), line, 1)).contains("too old for --require-start and app:NAME");
+            }
+            assertThat(run(server.port(), "rollout start a.yaml " + file + " --detach", 0))
+                    .contains("Creating");
+        }
+    }
+
     private static String run(int port, String line, int exitCode) throws InterruptedException {
         try (RosterProcess command =
                 RosterProcess.run(Map.of(), (line + " --server=127.0.0.1:" + port).split(" ", -1))) {

@@ -173,9 +173,18 @@ public final class ConfigParts {
                 new ImportCall(store, permissions, contentReads, publisher, transfers, checks, decoder, imports)::addTo,
                 new ConfigApply(store, permissions, contentReads, publisher, checks, listenerSearch, decoder, imports)
                         ::addTo,
-                new RolloutCalls(permissions, publisher, checks, rollouts, outdatedClients, access, decoder, workers)
-                        ::addTo,
                 new ConfigTransferCalls(store, permissions, publisher, transfers, searches, decoder)::addTo,
+                new RolloutCalls(
+                        permissions,
+                        publisher,
+                        checks,
+                        rollouts,
+                        outdatedClients,
+                        observer,
+                        store::hasOlderMember,
+                        access,
+                        decoder,
+                        workers)::addTo,
                 acknowledgements::addTo);
         secretCalls = new SecretCalls(
                 new UnaryMethods(access, usages, members.readIndex(), SecretsGrpc.getServiceDescriptor()),

@@ -37,6 +37,9 @@ public enum RolloutText implements Template {
     ROLLED_BACK_AT_DEADLINE("rolled back at {0} %: the step did not pass before its deadline"),
     DEADLINE_PASSED("the step did not pass within {0}: {1}"),
     TIMER_RESTARTED("the chosen clients did not stay healthy for {0} without interruption"),
+    EXCLUDES_NONE("the exclusion {0} matches no known listener; it applies if such a client starts later"),
+    OPTIONS_NEED_UPGRADE("a rollout can require a start or exclude an application only after all servers are upgraded;"
+            + " see roster members"),
     VALID_DEADLINE("longer than each step of {0}"),
     HOW_TO_STOP("a client that exits without a graceful shutdown counts as crashed, so close its Roster"
             + " or Nacos client, deregister it or drain it before it stops"),
@@ -57,6 +60,8 @@ public enum RolloutText implements Template {
     CANARY_IDLE("gets no calls, so another client will take its place"),
     CANARY_STOPPED_EARLY("stopped soon after it got the content"),
     QUERY_RETURNED("the query returned {0} = {1}"),
+    QUERY_UNGUARDED("the query has no guard against missing data, so it also passes with a wrong metric name or too"
+            + " few samples; add one with absent()"),
     QUERY_AWAITED("the query has no result for the whole step yet"),
     QUERY_NAMES_NONE("$instances matches no chosen client; a client needs to listen, and to have its own"
             + " host or a registered instance"),

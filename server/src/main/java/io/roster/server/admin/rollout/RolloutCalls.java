@@ -6,6 +6,7 @@ import static io.roster.server.config.Rollout.MAX_EXCLUSIONS;
 
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.EndRolloutRequest;
+import io.roster.proto.v1.ExcludeFromRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
 import io.roster.proto.v1.ListRolloutsRequest;
 import io.roster.proto.v1.ListRolloutsResponse;
@@ -14,6 +15,7 @@ import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.admin.api.NativeDecoder;
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigPermissions;
@@ -24,6 +26,7 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.Rollout.Criteria;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
@@ -34,13 +37,16 @@ import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.RolloutText;
+import io.roster.server.text.Sentence;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -50,7 +56,7 @@ public final class RolloutCalls {
     /** With the longest reasons, a page stays below gRPC's default limit of 4 MiB. */
     private static final int PAGE_SIZE = 200;
 
-    private static final int MAX_USER_LENGTH = 256;
+    private static final int MAX_NAME_LENGTH = 256;
     private static final int MAX_QUERY_LENGTH = 2_000;
     private static final Pattern CLIENT_ID = Pattern.compile("[0-9a-f]{16}");
 
@@ -68,6 +74,8 @@ public final class RolloutCalls {
     private final ConfigChecks checks;
     private final Rollouts rollouts;
     private final OutdatedClients outdated;
+    private final RequestWarnings warnings;
+    private final BooleanSupplier hasOlderMember;
     private final AccessControl access;
     private final NativeDecoder decoder;
     private final Lane changes;
@@ -80,6 +88,8 @@ public final class RolloutCalls {
             ConfigChecks checks,
             Rollouts rollouts,
             OutdatedClients outdated,
+            Observer observer,
+            BooleanSupplier hasOlderMember,
             AccessControl access,
             NativeDecoder decoder,
             Workers workers) {
@@ -88,6 +98,8 @@ public final class RolloutCalls {
         this.checks = checks;
         this.rollouts = rollouts;
         this.outdated = outdated;
+        this.warnings = new RequestWarnings(observer);
+        this.hasOlderMember = hasOlderMember;
         this.access = access;
         this.decoder = decoder;
         this.changes = workers.open(CHANGES);
@@ -109,14 +121,17 @@ public final class RolloutCalls {
                 changes,
                 (request, caller) -> change(
                         caller, request.getKey(), "Config.ResumeRollout", (operator, key) -> rollouts.resume(key)));
-        methods.waiting(
-                ConfigGrpc.getExcludeFromRolloutMethod(),
-                changes,
-                (request, caller) -> change(
-                        caller,
-                        request.getKey(),
-                        "Config.ExcludeFromRollout",
-                        (operator, key) -> rollouts.exclude(key, exclusion(request.getExclusion()))));
+        methods.waiting(ConfigGrpc.getExcludeFromRolloutMethod(), changes, this::exclude);
+    }
+
+    private Rollout exclude(ExcludeFromRolloutRequest request, Caller caller) {
+        List<Sentence> found = new ArrayList<>();
+        Rollout changed = change(caller, request.getKey(), "Config.ExcludeFromRollout", (operator, key) -> {
+            Exclusion exclusion = exclusion(request.getExclusion());
+            found.addAll(warnings.of(key, "", List.of(exclusion), visibleTo(caller, key)));
+            return rollouts.exclude(key, exclusion);
+        });
+        return withWarnings(changed.toBuilder(), found);
     }
 
     private CompletableFuture<Rollout> get(GetRolloutRequest request, Caller caller) {
@@ -149,7 +164,7 @@ public final class RolloutCalls {
             throw RegistryException.invalid("exclusions", request.getExclusionsCount(), "at most " + MAX_EXCLUSIONS);
         }
         List<Exclusion> exclusions = request.getExclusionsList().stream()
-                .map(RolloutCalls::exclusion)
+                .map(this::exclusion)
                 .distinct()
                 .toList();
         Steps steps = Steps.of(request.getSteps());
@@ -163,17 +178,32 @@ public final class RolloutCalls {
                         accepted -> {
                             var publish = new ConfigCommand.Publish(
                                     key, "", null, accepted.content(), accepted.attributes(), condition, change);
-                            return encoder(
-                                            caller,
-                                            rollouts.start(permit, publish, steps, criteria, exclusions, requestKey))
-                                    .details()
-                                    .setCheck(accepted.check())
-                                    .build();
+                            List<Sentence> found =
+                                    warnings.of(key, criteria.failIf(), exclusions, visibleTo(caller, key));
+                            RolloutStatus started =
+                                    rollouts.start(permit, publish, steps, criteria, exclusions, requestKey);
+                            return withWarnings(
+                                    encoder(caller, started).details().setCheck(accepted.check()), found);
                         },
                         changes);
     }
 
-    private static Criteria criteria(StartRolloutRequest request, Steps steps) {
+    private static Rollout withWarnings(Rollout.Builder rollout, List<Sentence> found) {
+        return rollout.addAllWarnings(Sentences.texts(found))
+                .addAllCodedWarnings(Sentences.encodeAll(found))
+                .build();
+    }
+
+    private void checkUpgraded() {
+        if (hasOlderMember.getAsBoolean()) {
+            throw RegistryException.precondition(RolloutText.OPTIONS_NEED_UPGRADE.of());
+        }
+    }
+
+    private Criteria criteria(StartRolloutRequest request, Steps steps) {
+        if (request.getRequireStart()) {
+            checkUpgraded();
+        }
         long deadlineMs = request.getDeadlineMs();
         if (deadlineMs != 0 && steps.all().stream().anyMatch(step -> step.timeMs() >= deadlineMs)) {
             throw RegistryException.invalid("deadline_ms", deadlineMs, RolloutText.VALID_DEADLINE.of(steps.text()));
@@ -182,7 +212,7 @@ public final class RolloutCalls {
         if (Query.comparesAsString(query)) {
             throw RegistryException.invalid("fail_if", query, RolloutText.VALID_PLACEHOLDER.of());
         }
-        return new Criteria(query, deadlineMs, false);
+        return new Criteria(query, deadlineMs, request.getRequireStart());
     }
 
     private ListRolloutsResponse list(ListRolloutsRequest request, Caller caller) {
@@ -199,7 +229,8 @@ public final class RolloutCalls {
         List<RolloutStatus> found = request.getIncludeEnded() ? rollouts.list(wanted) : running(wanted);
         ListRolloutsResponse.Builder response = ListRolloutsResponse.newBuilder()
                 .setMore(found.size() > PAGE_SIZE)
-                .setSupportsCriteria(true);
+                .setSupportsCriteria(true)
+                .setSupportsApplications(!hasOlderMember.getAsBoolean());
         found.stream()
                 .limit(PAGE_SIZE)
                 .forEach(each -> response.addRollouts(encoder(caller, each).summary()));
@@ -243,21 +274,30 @@ public final class RolloutCalls {
     }
 
     private RolloutEncoder encoder(Caller caller, RolloutStatus status) {
-        return new RolloutEncoder(status, client -> mayOperate(caller, client.namespace(), status.key()));
+        return new RolloutEncoder(status, visibleTo(caller, status.key()));
+    }
+
+    private Predicate<ListenerIdentity> visibleTo(Caller caller, ConfigKey key) {
+        return client -> mayOperate(caller, client.namespace(), key);
     }
 
     private boolean mayOperate(Caller caller, String namespace, ConfigKey key) {
         return permissions.may(caller, Role.OPERATE, key.in(namespace));
     }
 
-    private static Exclusion exclusion(RolloutExclusion given) {
+    private Exclusion exclusion(RolloutExclusion given) {
+        if (!given.getApp().isEmpty()) {
+            checkUpgraded();
+            return new Exclusion(
+                    Exclusion.Kind.APP, NativeDecoder.label("exclusion.app", given.getApp(), MAX_NAME_LENGTH));
+        }
         if (!given.getUser().isEmpty()) {
             return new Exclusion(
-                    Exclusion.Kind.USER, NativeDecoder.label("exclusion.user", given.getUser(), MAX_USER_LENGTH));
+                    Exclusion.Kind.USER, NativeDecoder.label("exclusion.user", given.getUser(), MAX_NAME_LENGTH));
         }
         if (!CLIENT_ID.matcher(given.getClient()).matches()) {
             throw RegistryException.invalid(
-                    "exclusion", given.getClient(), "a client ID of 16 hexadecimal digits, or a user");
+                    "exclusion", given.getClient(), "a client ID of 16 hexadecimal digits, user:NAME or app:NAME");
         }
         return new Exclusion(Exclusion.Kind.CLIENT, given.getClient());
     }

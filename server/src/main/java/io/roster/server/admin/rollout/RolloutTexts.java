@@ -115,12 +115,14 @@ record RolloutTexts(Rollout rollout) {
             }
         }
         String time = Durations.canonical(stepMs);
+        String query = rollout.criteria().failIf();
         int unreported = healthy - applied - needsRestart;
         Sentence text = clauses(
                 healthy == 1 && fleet.size() == 1
                         ? RolloutText.ONLY_CLIENT_HEALTHY.of(time)
                         : RolloutText.HEALTHY_FOR.of(healthy, fleet.size(), time),
                 unreported == 0 ? Sentence.EMPTY : RolloutText.NOT_REPORTED.of(unreported),
+                query.isEmpty() || Query.hasGuard(query) ? Sentence.EMPTY : RolloutText.QUERY_UNGUARDED.of(),
                 jobs(participants),
                 failures.stops() == 0 ? Sentence.EMPTY : RolloutText.STOPPED_IN_ORDER.of(failures.stops()),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),

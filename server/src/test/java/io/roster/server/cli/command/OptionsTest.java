@@ -128,6 +128,7 @@ class OptionsTest {
                 "config apply --rollout",
                 "config apply --exclude",
                 "config apply --fail-if",
+                "config apply --require-start",
                 "config apply --deadline"));
         for (String line : forms()) {
             String form = line.replace("REVISION", revision)

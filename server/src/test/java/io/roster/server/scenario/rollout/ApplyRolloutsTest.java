@@ -112,8 +112,9 @@ class ApplyRolloutsTest extends Sites {
         assertThat(run(0, "rollout list --all")).hasLineCount(1);
         assertThat(run(0, QUICK + " --prune -m abc123"))
                 .containsSubsequence("a.yaml: Published for all", "b.yaml: 100 %", "new.yaml: Published for all")
-                .containsPattern("Published: .*a.yaml, .*b.yaml, .*new.yaml, .*quiet.yaml\\.")
-                .contains("Deleted: DEFAULT_GROUP/gone.yaml.");
+                .containsPattern("Updated: .*a.yaml, .*b.yaml, .*quiet.yaml\\.")
+                .contains("Created: public/DEFAULT_GROUP/new.yaml.")
+                .contains("Deleted: public/DEFAULT_GROUP/gone.yaml.");
 
         assertThat(contents("a.yaml", "b.yaml", "new.yaml", "quiet.yaml", "gone.yaml"))
                 .containsExactly(NEW, NEW, NEW, NEW, "");
@@ -131,7 +132,7 @@ class ApplyRolloutsTest extends Sites {
         Files.delete(file("gone.yaml"));
 
         assertThat(run(3, QUICK + " --prune"))
-                .contains("pool is too small", "Published: DEFAULT_GROUP/a.yaml.")
+                .contains("pool is too small", "Updated: public/DEFAULT_GROUP/a.yaml.")
                 .containsPattern("Not applied: .*b.yaml, .*c.yaml, .*quiet.yaml, .*gone.yaml");
         assertThat(run(1, APPLY)).contains("was rolled back");
         assertThat(run(3, QUICK + " --prune")).contains("b.yaml: this content was rolled back", "Published: nothing.");
@@ -205,7 +206,7 @@ class ApplyRolloutsTest extends Sites {
         site.publish("b.yaml", "pool: hotfix");
         run(0, "rollout promote a.yaml");
 
-        assertThat(command.end(1)).contains("b.yaml has changed", "Published: DEFAULT_GROUP/a.yaml.");
+        assertThat(command.end(1)).contains("b.yaml has changed", "Updated: public/DEFAULT_GROUP/a.yaml.");
         assertThat(site.content("b.yaml")).isEqualTo("pool: hotfix");
     }
 

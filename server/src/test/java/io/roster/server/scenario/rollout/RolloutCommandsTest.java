@@ -103,6 +103,33 @@ class RolloutCommandsTest extends Sites {
     }
 
     @Test
+    void aStartSaysWhetherItCreatesOrUpdates() {
+        assertThat(run(0, "start a.yaml DIR/new --detach")).contains("Updating public/DEFAULT_GROUP/a.yaml");
+        assertThat(run(0, "start a.yaml DIR/new --detach -g PAY")).contains("Creating public/PAY/a.yaml");
+    }
+
+    @Test
+    void anApplicationIsExcludedAndAnExclusionWithoutAMatchIsWarnedOf() {
+        ProxiedProgram orders = new ProxiedProgram("a.yaml", "orders", "127.0.1.1", "").connect(site);
+        ProxiedProgram report = new ProxiedProgram("a.yaml", "report", "127.0.1.2", NEW).connect(site);
+
+        assertThat(run(0, "start a.yaml DIR/new --detach --steps 100%:1h --exclude app:report --exclude app:reprot"))
+                .contains("app:reprot matches no")
+                .doesNotContain("app:report");
+        orders.awaitContent(NEW);
+        for (String unknown : List.of("app:order", "user:orders", "0123456789abcdef")) {
+            assertThat(run(0, "exclude a.yaml " + unknown)).contains(unknown + " matches no");
+        }
+        assertThat(run(1, "exclude a.yaml app:")).contains("app:NAME");
+        assertThat(run(0, "exclude a.yaml app:orders"))
+                .containsPattern("orders +excluded")
+                .doesNotContain("warning");
+
+        orders.awaitContent("limit: 1");
+        assertThat(report.hasReceived(NEW)).isFalse();
+    }
+
+    @Test
     void theListHasAllPages() {
         for (int i = 0; i < 201; i++) {
             site.configs()

@@ -62,7 +62,7 @@ class RolloutQueriesTest extends Sites {
         assertThat(run(1, START + " --deadline 10m")).contains("longer than each step");
         prometheus.responds(200, vector(""));
         new ProxiedProgram("a.yaml", "billing", "127.0.1.1", "").connect(site);
-        assertThat(run(1, START)).contains("matches no chosen client");
+        assertThat(run(1, START + " --detach --exclude app:billing")).contains("matches no chosen client");
 
         assertThat(site.contents("a.yaml")).containsExactly("limit: 1");
         assertThat(run(0, "rollout list --all")).hasLineCount(1);
@@ -73,7 +73,13 @@ class RolloutQueriesTest extends Sites {
         Site member = cluster(List.of(Ports.free(), Ports.free()), Map.of()).get(0);
 
         eventually(() -> member.roster(
-                "rollout", "start", "b.yaml", folder.resolve("files/a.yaml").toString(), "--detach", "--deadline=1h"));
+                "rollout",
+                "start",
+                "b.yaml",
+                folder.resolve("files/a.yaml").toString(),
+                "--detach",
+                "--require-start",
+                "--deadline=1h"));
 
         assertThat(member.roster("rollout", "status", "b.yaml")).contains("Deadline of each step: 1h");
     }
@@ -88,6 +94,18 @@ class RolloutQueriesTest extends Sites {
         assertThat(run(3, "rollout status a.yaml --follow"))
                 .contains("did not pass within 8s", "status 503", "Fails if: " + QUERY, "Deadline of each step: 8s");
         assertThat(programs).anyMatch(each -> !each.hasReceived(NEW));
+    }
+
+    @Test
+    void theStartAndThePromotionWarnOfAQueryWithoutAGuard() {
+        listen("127.0.1.1");
+
+        assertThat(run(0, START + " --detach")).contains("warning: the query has no guard");
+        run(0, "rollout abort a.yaml");
+        assertThat(run(0, "config apply DIR/files --overwrite --require-start --rollout 100%:1s --fail-if " + QUERY))
+                .contains("warning: DEFAULT_GROUP/a.yaml: the query has no guard")
+                .containsPattern("Published for all.*the query has no guard");
+        assertThat(run(0, "rollout status a.yaml")).contains("Requires a start");
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Conflict;
-import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
 import io.roster.proto.v1.ConfigFile;
@@ -54,8 +53,8 @@ final class ApplyRollouts {
     /** Those of them that were sent to the server and have no result yet. */
     private final Set<String> unconfirmed = new LinkedHashSet<>();
 
-    private final List<String> published = new ArrayList<>();
-    private final List<String> deleted = new ArrayList<>();
+    /** The full names of what has changed, under their labels in the summary. */
+    private final Map<String, List<String>> done = new LinkedHashMap<>();
 
     /** @param steps in their canonical form */
     ApplyRollouts(
@@ -79,6 +78,7 @@ final class ApplyRollouts {
             for (int round = 0; !isDone; round++) {
                 // A rollout may outlast a server or a login.
                 try (Connection server = command.connection.open()) {
+                    options.checkSupported(server, request.getNamespace());
                     isDone = advance(server, round == 0 ? plan : planAgain(server));
                 }
             }
@@ -199,6 +199,7 @@ final class ApplyRollouts {
             }
             throw failure;
         }
+        started.getWarningsList().forEach(each -> command.invocation.warn(name(config) + ": " + each));
         claim(server, file);
         return started;
     }
@@ -237,7 +238,12 @@ final class ApplyRollouts {
 
     private void onDone(AppliedConfig config) {
         remaining.remove(name(config));
-        (config.getEffect() == Effect.EFFECT_DELETE ? deleted : published).add(name(config));
+        String label = switch (config.getEffect()) {
+            case EFFECT_ADD -> "Created";
+            case EFFECT_DELETE -> "Deleted";
+            default -> "Updated";
+        };
+        done.computeIfAbsent(label, first -> new ArrayList<>()).add(ConfigCopy.path(config.getKey()));
     }
 
     private void printSummary() {
@@ -247,12 +253,10 @@ final class ApplyRollouts {
         List<String> left = remaining.keySet().stream()
                 .filter(each -> !unconfirmed.contains(each))
                 .toList();
-        if (published.isEmpty() && deleted.isEmpty() && remaining.isEmpty()) {
-            out.println("No changes.");
-            return;
+        if (done.isEmpty()) {
+            out.println(remaining.isEmpty() ? "No changes." : "Published: nothing.");
         }
-        printNames("Published", published.isEmpty() ? List.of("nothing") : published);
-        printNames("Deleted", deleted);
+        done.forEach(this::printNames);
         printNames("Not confirmed", List.copyOf(unconfirmed));
         printNames("Not applied", left);
     }

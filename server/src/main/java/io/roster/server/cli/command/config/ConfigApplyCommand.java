@@ -134,7 +134,7 @@ public final class ConfigApplyCommand extends ServerCommand {
     /** Null without rollouts. Malformed steps are an error even if no file needs them yet. */
     private @Nullable String checkedSteps() {
         if (rollout.areGiven() && steps == null) {
-            throw invocation.wrong("--exclude, --fail-if and --deadline need --rollout");
+            throw invocation.wrong("--exclude, --fail-if, --deadline and --require-start need --rollout");
         }
         rollout.warnOfMissingPlaceholder(invocation);
         try {

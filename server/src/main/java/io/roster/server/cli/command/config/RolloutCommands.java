@@ -13,7 +13,6 @@ import io.roster.proto.v1.PauseRolloutRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.ResumeRolloutRequest;
 import io.roster.proto.v1.Rollout;
-import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
@@ -31,17 +30,7 @@ import picocli.CommandLine.Parameters;
 /** The commands {@code rollout ...}. */
 public final class RolloutCommands {
 
-    private static final String USER_PREFIX = "user:";
-
     private RolloutCommands() {}
-
-    static RolloutExclusion exclusion(String typed) {
-        return typed.startsWith(USER_PREFIX)
-                ? RolloutExclusion.newBuilder()
-                        .setUser(typed.substring(USER_PREFIX.length()))
-                        .build()
-                : RolloutExclusion.newBuilder().setClient(typed).build();
-    }
 
     /** A command that prints a rollout. */
     private abstract static class Printing extends SingleConfigCommand {
@@ -97,8 +86,8 @@ public final class RolloutCommands {
         @Option(
                 names = "--steps",
                 paramLabel = "STEPS",
-                description = "For each step, the percentage of listeners and how long they must stay healthy. "
-                        + "Default: 5%%:10m,25%%:10m,100%%:10m.")
+                description = "For each step, the percentage of each application's listeners and how long they"
+                        + " must stay healthy. Default: 5%%:10m,25%%:10m,100%%:10m.")
         private String steps = "";
 
         @Option(
@@ -126,10 +115,14 @@ public final class RolloutCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
+            if (expectedRevision != null && expectedRevision < 0) {
+                throw invocation.wrong("--if-revision: " + expectedRevision + " (expected: 0 or more)");
+            }
             options.warnOfMissingPlaceholder(invocation);
             options.checkSupported(server, key().getNamespace());
+            Configuration current = current(server);
             // The call's deadline must not run while a slow pipe is read.
-            StartRolloutRequest request = request(server);
+            StartRolloutRequest request = request(server, current);
             Rollout started = server.configs().startRollout(request);
             if (started.hasCheck()) {
                 warn(started.getCheck());
@@ -140,6 +133,12 @@ public final class RolloutCommands {
                 invocation.warn("a server of an older version runs this rollout, so it may reach more listeners than a"
                         + " step allows and miss failures");
             }
+            started.getWarningsList().forEach(invocation::warn);
+            if (!isJson()) {
+                String effect = current.getRevision() == 0 ? "Creating " : "Updating ";
+                print(started, effect + ConfigCopy.path(key()) + " with a canary rollout.", out);
+                out.flush();
+            }
             if (isDetached) {
                 print(started, "Started at " + started.getPercent() + " %.", out);
             } else {
@@ -147,11 +146,7 @@ public final class RolloutCommands {
             }
         }
 
-        private StartRolloutRequest request(Connection server) throws IOException {
-            if (expectedRevision != null && expectedRevision < 0) {
-                throw invocation.wrong("--if-revision: " + expectedRevision + " (expected: 0 or more)");
-            }
-            Configuration current = current(server);
+        private StartRolloutRequest request(Connection server, Configuration current) throws IOException {
             PublishConfigRequest.Builder publish = publication(server, current, isForced)
                     .setContent(file.readText())
                     .setMessage(message);
@@ -251,16 +246,22 @@ public final class RolloutCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "CLIENT",
-                description = "A client ID from rollout status, or user:NAME for all clients of a user.")
+                description = "A client ID from rollout status, or app:NAME or user:NAME for all clients of an"
+                        + " application or a user.")
         private String client = "";
 
         @Override
         protected void run(Connection server, PrintWriter out) {
             ExcludeFromRolloutRequest request = ExcludeFromRolloutRequest.newBuilder()
                     .setKey(key())
-                    .setExclusion(exclusion(client))
+                    .setExclusion(RolloutOptions.exclusion(client))
                     .build();
-            end(server, server.configs().excludeFromRollout(request), out);
+            if (request.getExclusion().hasApp()) {
+                RolloutOptions.checkApplicationsSupported(server, key().getNamespace());
+            }
+            Rollout changed = server.configs().excludeFromRollout(request);
+            changed.getWarningsList().forEach(invocation::warn);
+            end(server, changed, out);
         }
     }
 

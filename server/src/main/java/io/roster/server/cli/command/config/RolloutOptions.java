@@ -5,7 +5,9 @@ package io.roster.server.cli.command.config;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.ListRolloutsRequest;
+import io.roster.proto.v1.ListRolloutsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
+import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
@@ -24,7 +26,7 @@ final class RolloutOptions {
     @Option(
             names = "--exclude",
             paramLabel = "CLIENT",
-            description = "A client to leave out, as in rollout exclude. Repeatable.")
+            description = "Clients to leave out: a client ID, app:NAME or user:NAME. Repeatable.")
     private List<String> excluded = new ArrayList<>();
 
     @Option(
@@ -32,7 +34,8 @@ final class RolloutOptions {
             paramLabel = "QUERY",
             description =
                     "Roll back when this PromQL query returns a result. In it, instance=~\"$instances\" selects the"
-                            + " chosen clients. The servers need prometheus-url.")
+                            + " chosen clients. Guard against missing data with absent(), as in the example of rollout start."
+                            + " The servers need prometheus-url.")
     private @Nullable String failIf;
 
     @Option(
@@ -41,6 +44,22 @@ final class RolloutOptions {
             description = "Roll back if a step has not passed after this time. Default: three times the step's time,"
                     + " and at least 5m.")
     private @Nullable TimeArgument deadline;
+
+    @Option(
+            names = "--require-start",
+            description = "If a value needs a restart, wait until a client has started with the content. The"
+                    + " rollout names the instance to restart.")
+    private boolean requiresStart;
+
+    static RolloutExclusion exclusion(String typed) {
+        RolloutExclusion.Builder exclusion = RolloutExclusion.newBuilder();
+        int nameStart = typed.indexOf(':') + 1;
+        return switch (typed.substring(0, nameStart)) {
+            case "app:" -> exclusion.setApp(typed.substring(nameStart)).build();
+            case "user:" -> exclusion.setUser(typed.substring(nameStart)).build();
+            default -> exclusion.setClient(typed).build();
+        };
+    }
 
     /** Whether any of them has a value. */
     boolean areGiven() {
@@ -55,11 +74,21 @@ final class RolloutOptions {
         }
     }
 
-    /** An older server would start the rollout without the query and the deadline. */
+    /** An older server would start the rollout without these options. */
     void checkSupported(Connection server, String namespace) {
-        if ((failIf != null || deadline != null) && !supportsCriteria(server, namespace)) {
+        if ((failIf != null || deadline != null) && !support(server, namespace).getSupportsCriteria()) {
             throw new CommandException("the rollout was not started: a server may be too old for --fail-if and"
                     + " --deadline (see roster members). Upgrade and start all servers");
+        }
+        if (requiresStart || fields().getExclusionsList().stream().anyMatch(RolloutExclusion::hasApp)) {
+            checkApplicationsSupported(server, namespace);
+        }
+    }
+
+    static void checkApplicationsSupported(Connection server, String namespace) {
+        if (!support(server, namespace).getSupportsApplications()) {
+            throw new CommandException("nothing was changed: a server may be too old for --require-start and app:NAME"
+                    + " (see roster members). Upgrade and start all servers");
         }
     }
 
@@ -75,20 +104,20 @@ final class RolloutOptions {
         return StartRolloutRequest.newBuilder()
                 .setFailIf(failIf == null ? "" : failIf)
                 .setDeadlineMs(deadline == null ? 0 : deadline.durationMs("--deadline"))
+                .setRequireStart(requiresStart)
                 .addAllExclusions(
-                        excluded.stream().map(RolloutCommands::exclusion).toList());
+                        excluded.stream().map(RolloutOptions::exclusion).toList());
     }
 
-    private static boolean supportsCriteria(Connection server, String namespace) {
+    private static ListRolloutsResponse support(Connection server, String namespace) {
         try {
             return server.configs()
                     .listRollouts(ListRolloutsRequest.newBuilder()
                             .setNamespace(namespace)
-                            .build())
-                    .getSupportsCriteria();
+                            .build());
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return false;
+                return ListRolloutsResponse.getDefaultInstance();
             }
             throw failure;
         }

@@ -1,0 +1,38 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+
+// A person starts a rollout with its options, and excludes an application.
+import assert from 'node:assert/strict';
+import { base, checkAccessibility, click, confirm, open, page, see, shot } from './browser.mjs';
+import { setContent } from './editing.mjs';
+
+await open('config/public/DEFAULT_GROUP/shop.yaml');
+await setContent(page, 'limit: 6');
+await click('Publish');
+await page.getByLabel('Canary rollout').check();
+await page.getByLabel('Excluded clients').fill('app:reprot');
+await click('Use the example for Spring Boot');
+const query = page.getByLabel('PromQL query');
+assert.match(await query.inputValue(), /or absent\(rate/);
+await checkAccessibility('the form of a rollout');
+await shot('rollout-form');
+await query.fill('');
+await click('Start the rollout');
+
+await see('the exclusion app:reprot matches no known listener');
+await see('Requires a start with the content');
+const clients = page.getByRole('region', { name: 'Canary rollout' }).getByRole('row');
+await clients.filter({ hasText: /report 127.0.0.9:8080.*chosen/s }).waitFor();
+await see(/report at 127.0.0.9:8080 .* needs a restart/);
+await shot('rollout-clients');
+await confirm('Publish for all', 'Publish for all');
+await see('Not fully tested, but published for all: some values');
+await shot('rollout-untested');
+
+await fetch(`${base}/roster.v1.Config/StartRollout`, {
+  method: 'POST',
+  headers: { 'Content-Type': 'application/json' },
+  body: JSON.stringify({ publish: { key: { dataId: 'shop.yaml' }, content: 'limit: 7' } }),
+});
+await confirm('Exclude the application', 'Exclude the application');
+await clients.filter({ hasText: /report.*excluded/s }).waitFor();
