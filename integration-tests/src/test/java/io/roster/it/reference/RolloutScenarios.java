@@ -92,7 +92,7 @@ class RolloutScenarios {
                 "rollout", "start", ApplicationProgram.CONFIG, file.toString(), "-n", "test", "--steps", steps);
     }
 
-    /** A quarter of the applications: one instance of each. */
+    /** A quarter of each application: one of its four clients. */
     private static List<Application> awaitCanaries(Namespace test, String content) {
         Wait.until("the first step", () -> reached(test, content).size() >= 2);
         List<Application> canaries = reached(test, content);

@@ -22,6 +22,17 @@ public final class ListeningProgram {
                 seen);
     }
 
+    /** Needs the SDK of release 0.5 or later. */
+    public static AutoCloseable startAs(String application, String server, Map<String, String> seen) {
+        return listen(
+                RosterClient.builder()
+                        .app(application)
+                        .servers(server)
+                        .timeout(Duration.ofMinutes(1))
+                        .build(),
+                seen);
+    }
+
     static RosterClient listen(RosterClient client, Map<String, String> seen) {
         for (String name : List.of("app", "later")) {
             client.configs()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rollouts that begin on servers of 0.5, to clients with the SDK of 0.5, while the servers are replaced one by one. */
+/** Rollouts to two applications begin with the servers and the SDK of 0.5. The servers are replaced one by one. */
 @Tag("upgrade")
 class RolloutUpgradeIT {
 
@@ -62,43 +62,66 @@ class RolloutUpgradeIT {
             publishOn(server, PROMOTED);
             publishOn(server, ROLLED_BACK);
         }
-        List<Client> clients = List.of(startClient(), startClient());
+        List<Client> clients =
+                List.of(startClient("web"), startClient("web"), startClient("billing"), startClient("billing"));
         clients.forEach(each -> each.awaitContent(PROMOTED, "old"));
         clients.forEach(each -> each.awaitContent(ROLLED_BACK, "old"));
         startRollout(ROLLED_BACK, "50%:1h");
         startRollout(PROMOTED, "50%:10s,100%:15s");
         call("PauseRollout", PROMOTED);
         JsonNode chosen = awaitStatus(
-                        ROLLED_BACK, status -> status.path("applied").asInt() == 1)
+                        ROLLED_BACK, status -> status.path("applied").asInt() == 2)
                 .required("chosen");
+
+        assertThat(chosen.findValuesAsText("app")).containsExactlyInAnyOrder("web", "billing");
 
         servers.upgrade(0);
         call("ResumeRollout", PROMOTED);
         awaitStatus(PROMOTED, status -> status.path("percent").asInt() == 100);
         call("PauseRollout", PROMOTED);
+        checkThatOnlyTheNewOptionsAreRejected();
         servers.upgrade(1);
         servers.upgrade(2);
+        await().atMost(Timeouts.EVENT).until(this::supportsApplications);
         call("ResumeRollout", PROMOTED);
 
         JsonNode promoted =
                 awaitStatus(PROMOTED, status -> !status.path("state").asText().equals("STATE_RUNNING"));
         assertThat(promoted.path("outcome").asText()).as("%s", promoted).isEqualTo("OUTCOME_PROMOTED");
-        assertThat(promoted.path("reason").asText()).contains("2 of 2 clients stayed healthy");
+        assertThat(promoted.path("reason").asText()).contains("4 of 4 clients stayed healthy");
         assertThat(call("GetRollout", ROLLED_BACK).path("chosen")).isEqualTo(chosen);
 
-        for (int stops = 1; stops <= 2; stops++) {
-            Client starting = startClient();
-            starting.awaitContent(ROLLED_BACK, "new");
-            starting.program().close();
-            int expected = stops;
-            awaitStatus(ROLLED_BACK, status -> status.path("failures").size() == expected);
-        }
+        // Release 0.5 would tolerate this failed start.
+        Client starting = startClient("web");
+        starting.awaitContent(ROLLED_BACK, "new");
+        starting.program().close();
 
-        JsonNode rolledBack = call("GetRollout", ROLLED_BACK);
+        JsonNode rolledBack =
+                awaitStatus(ROLLED_BACK, status -> !status.path("failures").isEmpty());
         assertThat(rolledBack.path("outcome").asText()).as("%s", rolledBack).isEqualTo("OUTCOME_ROLLED_BACK");
-        assertThat(rolledBack.findValuesAsText("kind")).containsExactly("KIND_STOPPED_EARLY", "KIND_STOPPED_EARLY");
+        assertThat(rolledBack.findValuesAsText("kind")).containsExactly("KIND_STOPPED_EARLY");
         clients.forEach(each -> each.awaitContent(PROMOTED, "new"));
         clients.forEach(each -> each.awaitContent(ROLLED_BACK, "old"));
+    }
+
+    private void checkThatOnlyTheNewOptionsAreRejected() throws Exception {
+        assertThat(supportsApplications()).isFalse();
+        for (String request : List.of(
+                "StartRollout {publish:{key:{dataId:'other'},content:'new'},requireStart:true}",
+                "StartRollout {publish:{key:{dataId:'other'},content:'new'},exclusions:[{app:'web'}]}",
+                "ExcludeFromRollout {key:{dataId:'app'},exclusion:{app:'web'}}")) {
+            assertThat(servers.client(0).call("roster.v1.Config/" + request).toString())
+                    .as(request)
+                    .contains("FAILED_PRECONDITION");
+        }
+        startRollout("other", "100%:1h");
+    }
+
+    private boolean supportsApplications() throws Exception {
+        return servers.client(0)
+                .require("roster.v1.Config/ListRollouts {}")
+                .path("supportsApplications")
+                .asBoolean();
     }
 
     /** A released server joins the Raft log for its first change, and rejects that if joining takes long. */
@@ -109,13 +132,13 @@ class RolloutUpgradeIT {
     }
 
     /** With classes of its own, the SDK reports another process. */
-    private Client startClient() throws Exception {
+    private Client startClient(String application) throws Exception {
         ReleasedClasses classes = new ReleasedClasses(RELEASE.client());
         opened.push(classes);
         Map<String, String> seen = new ConcurrentHashMap<>();
         AutoCloseable program = (AutoCloseable) classes.reload(ListeningProgram.class)
-                .getMethod("start", String.class, Map.class)
-                .invoke(null, String.join(",", servers.grpcAddresses()), seen);
+                .getMethod("startAs", String.class, String.class, Map.class)
+                .invoke(null, application, String.join(",", servers.grpcAddresses()), seen);
         opened.push(program);
         return new Client(program, seen);
     }

@@ -53,7 +53,7 @@ class RolloutMetricsIT {
     private final int port = FreePort.withNeighbour(0);
     private final String url = "http://127.0.0.1:" + port + "/prometheus";
 
-    /** The label of the other application begins like the canary's, and their metrics have a port of their own. */
+    /** The label of the other instance begins like the canary's, and their metrics have a port of their own. */
     @ParameterizedTest
     @CsvSource({"127.0.1.1, 127.0.1.1:9100", "0:0:0:0:0:0:0:1, [::1]:9100"})
     void aRisingErrorRateRollsBackUnlessItIsThatOfAnUnchosenInstance(String host, String label) throws Exception {
@@ -65,7 +65,7 @@ class RolloutMetricsIT {
                 // A client without traffic is chosen last.
                 Application other = new Application(
                         server,
-                        "reports",
+                        "orders",
                         Instance.builder("127.0.1.11", 8080).weight(0).build(),
                         OLD)) {
             canary.client.configs().publish(CONFIG, OLD);
