@@ -9,10 +9,12 @@ import io.roster.server.client.ClientNetwork;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
+import io.roster.server.worker.FairQueue;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +56,7 @@ final class PasswordChecks<T> implements AutoCloseable {
     /** The checks that wait or run, by digest. Guarded by this object's lock, like the next two fields. */
     private final Map<String, Check<T>> checks = new HashMap<>();
 
-    private final LoginQueue<Job> waiting = new LoginQueue<>(QUEUE);
+    private final FairQueue<Job> waiting = new FairQueue<>(QUEUE, job -> 1);
 
     /** The results of recent checks by digest; empty for a wrong password. */
     private final Cache<String, Optional<T>> checked;
@@ -183,12 +185,12 @@ final class PasswordChecks<T> implements AutoCloseable {
     }
 
     private void enqueue(String lane, Job job) {
-        Job removed;
+        List<Job> removed;
         synchronized (this) {
             removed = waiting.add(lane, job);
         }
-        if (removed != null) {
-            removed.fail().accept(tooManyAtOnce());
+        if (!removed.isEmpty()) {
+            removed.forEach(each -> each.fail().accept(tooManyAtOnce()));
             return;
         }
         try {
