@@ -70,6 +70,7 @@ export default {
   'Config.History': '读取配置历史',
   'Config.Watch': '监听配置',
   'Config.GetRollout': '查看金丝雀发布',
+  'Config.GetWriteWarnings': '查看配置写入警告',
   'Config.GetDelivery': '查看配置送达情况',
   'Config.ListListeners': '查看监听者',
   'Overview.ListReachedServices': '查看受影响的服务',

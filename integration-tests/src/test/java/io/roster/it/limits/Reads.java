@@ -306,7 +306,8 @@ final class Reads {
             case "GetTimelineRequest.service" -> null;
             default ->
                 switch (field.getJsonName()) {
-                    case "service", "key", "instance", "selector", "selectors" -> message(field.getMessageType());
+                    case "service", "key", "instance", "selector", "selectors", "writes" ->
+                        message(field.getMessageType());
                     case "resourceNames", "resourceNamesSubscribe" -> service;
                     case "typeUrl" -> "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
                     case "listServices" -> "*";

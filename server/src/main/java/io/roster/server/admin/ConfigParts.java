@@ -22,13 +22,16 @@ import io.roster.server.admin.configs.ConfigWriteCalls;
 import io.roster.server.admin.configs.ContentReads;
 import io.roster.server.admin.configs.DeliveryCall;
 import io.roster.server.admin.configs.ImportCall;
+import io.roster.server.admin.configs.ImportQueue;
 import io.roster.server.admin.configs.KeysOfMembers;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
 import io.roster.server.admin.configs.ListenersCall;
 import io.roster.server.admin.configs.OutdatedClients;
+import io.roster.server.admin.configs.RejectedVersions;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.admin.configs.SyntaxLog;
+import io.roster.server.admin.configs.WriteWarningsCall;
 import io.roster.server.admin.rollout.InstanceFinder;
 import io.roster.server.admin.rollout.Observer;
 import io.roster.server.admin.rollout.Prometheus;
@@ -114,7 +117,7 @@ public final class ConfigParts {
         RisingClock clock = registry.clock().rising();
         BooleanSupplier hasAllClients = () -> state.get() == ServerState.READY && startupGrace.isOver();
         Lane searches = workers.open(ConfigListCalls.SEARCHES);
-        Lane imports = workers.open(ConfigTransfers.IMPORTS);
+        ImportQueue imports = new ImportQueue(workers, System::nanoTime);
 
         // Reading.
         this.store = store;
@@ -140,7 +143,8 @@ public final class ConfigParts {
         ListenerSearch listenerSearch = new ListenerSearch(store, listeningClients, others, hasAllClients, searches);
         ListenerObserver listeners =
                 new ListenerObserver(store, listeningClients, endings, members, hasAllClients, workers);
-        acknowledgements = new Acknowledgements(permissions, decoder, others);
+        RejectedVersions rejected = new RejectedVersions(store, others);
+        acknowledgements = new Acknowledgements(permissions, decoder, others, rejected);
 
         // Rollouts.
         observer = new Observer(store, listeners, registry, members, workers);
@@ -169,6 +173,7 @@ public final class ConfigParts {
                 new DeliveryCall(store, permissions, access, searches, listeners, listenerInstances, decoder)::addTo,
                 new ListenersCall(store, permissions, access, clusterListeners, listenerInstances, searches, decoder)
                         ::addTo,
+                new WriteWarningsCall(store, permissions, rejected, searches, decoder)::addTo,
                 new ConfigListCalls(store, permissions, contentReads, searches)::addTo,
                 new ImportCall(store, permissions, contentReads, publisher, transfers, checks, decoder, imports)::addTo,
                 new ConfigApply(store, permissions, contentReads, publisher, checks, listenerSearch, decoder, imports)

@@ -33,6 +33,7 @@ public final class Acknowledgements {
 
     private final ConfigPermissions permissions;
     private final NativeDecoder decoder;
+    private final RejectedVersions rejected;
     private final Question<ForwardedAcknowledgement, Boolean> forwarded;
     private final Map<WatchKey, Watch> watches = new ConcurrentHashMap<>();
 
@@ -46,9 +47,11 @@ public final class Acknowledgements {
         CompletableFuture<Boolean> acknowledge(ConfigKey key, Delivery report, boolean isLast);
     }
 
-    public Acknowledgements(ConfigPermissions permissions, NativeDecoder decoder, OtherServers others) {
+    public Acknowledgements(
+            ConfigPermissions permissions, NativeDecoder decoder, OtherServers others, RejectedVersions rejected) {
         this.permissions = permissions;
         this.decoder = decoder;
+        this.rejected = rejected;
         this.forwarded = new Question<>(
                 others,
                 "AcknowledgeConfig",
@@ -100,12 +103,17 @@ public final class Acknowledgements {
     /** Completes with false if this server does not have the watch. */
     private CompletableFuture<Boolean> deliver(ForwardedAcknowledgement report) {
         Watch watch = watches.get(new WatchKey(report.getUser(), report.getWatchId()));
-        return watch == null
-                ? CompletableFuture.completedFuture(false)
-                : watch.acknowledge(
-                        ConfigMapper.key(report.getKey()),
-                        Delivery.reported(report.getRevision(), report.getError(), report.getRestartPropertiesList()),
-                        report.getLeaving());
+        if (watch == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        ConfigKey key = ConfigMapper.key(report.getKey());
+        if (!report.getError().isEmpty()) {
+            rejected.add(key, report.getRevision());
+        }
+        return watch.acknowledge(
+                key,
+                Delivery.reported(report.getRevision(), report.getError(), report.getRestartPropertiesList()),
+                report.getLeaving());
     }
 
     private CompletableFuture<Void> forward(ForwardedAcknowledgement report, ConfigKey key) {

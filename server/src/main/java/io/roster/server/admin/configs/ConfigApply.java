@@ -21,7 +21,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ErrorText;
-import io.roster.server.worker.Lane;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +49,7 @@ public final class ConfigApply {
     private final ConfigChecks checks;
     private final ListenerSearch listeners;
     private final NativeDecoder decoder;
-    private final Lane imports;
+    private final ImportQueue imports;
 
     public ConfigApply(
             ConfigStore store,
@@ -60,7 +59,7 @@ public final class ConfigApply {
             ConfigChecks checks,
             ListenerSearch listeners,
             NativeDecoder decoder,
-            Lane imports) {
+            ImportQueue imports) {
         this.store = store;
         this.permissions = permissions;
         this.contentReads = contentReads;
@@ -72,7 +71,9 @@ public final class ConfigApply {
     }
 
     public void addTo(UnaryMethods methods) {
-        methods.slow(ConfigGrpc.getApplyMethod(), imports, this::apply);
+        methods.later(
+                ConfigGrpc.getApplyMethod(),
+                (request, caller) -> imports.run(caller, request.getSerializedSize(), () -> apply(request, caller)));
     }
 
     private CompletableFuture<ApplyConfigsResponse> apply(ApplyConfigsRequest request, Caller caller) {
@@ -112,12 +113,10 @@ public final class ConfigApply {
         }
         return listeners
                 .find(plan.changedKeys())
-                .thenComposeAsync(
-                        found -> {
-                            plan.addListeners(found);
-                            return finish(caller, namespace, request, plan, response);
-                        },
-                        imports);
+                .thenCompose(found -> imports.run(caller, request.getSerializedSize(), () -> {
+                    plan.addListeners(found);
+                    return finish(caller, namespace, request, plan, response);
+                }));
     }
 
     private CompletableFuture<ApplyConfigsResponse> finish(

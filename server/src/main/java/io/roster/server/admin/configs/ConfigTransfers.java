@@ -40,12 +40,6 @@ public final class ConfigTransfers {
     /** Writes one archive at a time. */
     private static final Purpose EXPORTS = new Purpose("config-exports", "exports", 1, 10);
 
-    /** Archives that wait are in memory, too. */
-    private static final int MAX_IMPORTS = Math.max(1, Math.min(10, MAX_ARCHIVE_BYTES / ConfigRules.MAX_CONTENT_BYTES));
-
-    /** For the calls that read an archive or a directory, one at a time: that can take seconds, and much memory. */
-    public static final Purpose IMPORTS = new Purpose("config-imports", "imports", 1, MAX_IMPORTS);
-
     private final ConfigStore store;
     private final ConfigPermissions permissions;
     private final ContentReads contentReads;

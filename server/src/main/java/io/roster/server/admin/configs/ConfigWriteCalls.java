@@ -15,6 +15,7 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
@@ -51,6 +52,7 @@ public record ConfigWriteCalls(
             ConfigCommand command = new ConfigCommand.Publish(
                     key, request.getGray(), rule, accepted.content(), accepted.attributes(), condition, change);
             if (request.getCheckOnly()) {
+                response.setMd5(ContentDigest.of(accepted.content()).md5Text());
                 return publisher.dryRun(caller, command).thenApply(done -> response.build());
             }
             return execute(permit, command, request.getRequestKey())

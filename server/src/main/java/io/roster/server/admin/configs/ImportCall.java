@@ -21,13 +21,13 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ContentDigest;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
-import io.roster.server.worker.Lane;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,12 +43,14 @@ public record ImportCall(
         ConfigTransfers transfers,
         ConfigChecks checks,
         NativeDecoder decoder,
-        Lane imports) {
+        ImportQueue imports) {
 
     private static final String IMPORT = "Config.Import";
 
     public void addTo(UnaryMethods methods) {
-        methods.slow(ConfigGrpc.getImportMethod(), imports, this::run);
+        methods.later(
+                ConfigGrpc.getImportMethod(),
+                (request, caller) -> imports.run(caller, request.getSerializedSize(), () -> run(request, caller)));
     }
 
     private CompletableFuture<ImportConfigsResponse> run(ImportConfigsRequest request, Caller caller) {
@@ -175,6 +177,7 @@ public record ImportCall(
                 .setKey(ConfigEncoder.key(planned.key()))
                 .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + planned.effect()))
                 .setEndsRollout(supersededRollout(planned) != 0)
+                .setMd5(ContentDigest.of(item.content()).md5Text())
                 .setCheck(ConfigChecks.message(result));
         if (!result.problem().isEmpty()) {
             imported.setProblem(result.problem().text()).setCodedProblem(Sentences.encode(result.problem()));

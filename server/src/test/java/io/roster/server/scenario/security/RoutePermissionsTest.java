@@ -20,7 +20,9 @@ import io.grpc.stub.ClientCalls;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.ConfigWrite;
 import io.roster.proto.v1.ExplainRequest;
+import io.roster.proto.v1.GetWriteWarningsRequest;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.PublishConfigRequest;
@@ -106,6 +108,11 @@ class RoutePermissionsTest {
 
     /** A valid request about the service public/orders and an instance of it, as far as the type has such fields. */
     private static Message request(Descriptors.Descriptor type) {
+        if (type.equals(GetWriteWarningsRequest.getDescriptor())) {
+            return GetWriteWarningsRequest.newBuilder()
+                    .addWrites(ConfigWrite.newBuilder().setKey(CONFIG))
+                    .build();
+        }
         if (type.equals(SetOverrideRequest.getDescriptor())) {
             return SetOverrideRequest.newBuilder()
                     .setService(SecuredServer.ORDERS)
@@ -264,6 +271,7 @@ class RoutePermissionsTest {
         List<String> reads = List.of(
                 "roster.v1.Config/Acknowledge",
                 "roster.v1.Config/Get",
+                "roster.v1.Config/GetWriteWarnings",
                 "roster.v1.Config/History",
                 "roster.v1.Config/Watch",
                 "roster.v1.Dependencies/GetDependencies",
