@@ -34,6 +34,7 @@ final class DeregisterCommand extends ServerCommand {
             throw CommandException.notFound("Instance " + Table.address(key) + " of service "
                     + ServiceArgument.label(instance.service()) + " was not found.");
         }
+        LastInstanceWarning last = new LastInstanceWarning(server, instance.service());
         boolean isUnconfirmed = false;
         DeregisterInstanceResponse answer = DeregisterInstanceResponse.getDefaultInstance();
         for (String spelling : spellings(server, key)) {
@@ -47,6 +48,7 @@ final class DeregisterCommand extends ServerCommand {
                 answer.toBuilder().setUnconfirmed(isUnconfirmed).build(),
                 isUnconfirmed ? "Deregistered. Not all subscribers have confirmed it yet." : "Deregistered.",
                 out);
+        last.check(invocation);
     }
 
     /** A server of release 0.4 needs the registered spelling. Under an address rule, the server finds the instance itself. */

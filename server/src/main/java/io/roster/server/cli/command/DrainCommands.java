@@ -9,6 +9,7 @@ import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
+import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
@@ -115,6 +116,10 @@ final class DrainCommands {
                                     .setTimeoutMs(wait.serverTimeoutMs())
                                     .build())));
             print(effect, out);
+            effect.getServicesList().stream()
+                    .filter(each -> each.getLoss() == ServiceEffect.Loss.LOSS_ALL)
+                    .forEach(each ->
+                            invocation.warn(LastInstanceWarning.text(each.getService(), each.getFallsBackTo())));
             checkDetails(effect.hasDetails());
             PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
             if (effect.getInstances() == 0) {
@@ -139,7 +144,8 @@ final class DrainCommands {
                 out.println(Table.printable("Consumers: " + callers));
                 out.flush();
             }
-            DrainResponse drained = wait.finish(server.operator()
+            LastInstanceWarning last = new LastInstanceWarning(server, ref);
+            DrainResponse started = server.operator()
                     .drain(DrainRequest.newBuilder()
                             .setService(ref)
                             .setInstance(selector.getInstance().getKey())
@@ -147,7 +153,9 @@ final class DrainCommands {
                             .setReason(reason)
                             .setKeepListed(isKeptListed)
                             .setTimeoutMs(wait.serverTimeoutMs())
-                            .build()));
+                            .build());
+            last.check(invocation);
+            DrainResponse drained = wait.finish(started);
             // Beside an older server, the drain is an override.
             boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
             checkDetails(isDrain);

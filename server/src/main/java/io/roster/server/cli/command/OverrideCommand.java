@@ -52,6 +52,7 @@ final class OverrideCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) {
+        LastInstanceWarning last = new LastInstanceWarning(server, instance.service());
         if (isRemoved) {
             invocation.warnOfIgnored(
                     "with --remove: the whole override is removed", "--enabled", "--weight", "--metadata");
@@ -60,6 +61,7 @@ final class OverrideCommand extends ServerCommand {
                             .setService(instance.service())
                             .setInstance(overridden(server))
                             .build());
+            last.check(invocation);
             out.println(
                     isJson()
                             ? "{}"
@@ -76,6 +78,7 @@ final class OverrideCommand extends ServerCommand {
         Optional.ofNullable(isEnabled).ifPresent(request::setEnabled);
         Optional.ofNullable(weight).ifPresent(request::setWeight);
         InstanceOverride override = server.operator().setOverride(request.build());
+        last.check(invocation);
         if (!InstanceArgument.isAmong(key, clusters)) {
             invocation.warn("found no instance " + Table.address(key) + " of "
                     + ServiceArgument.label(instance.service()) + "; the override applies once it registers");
@@ -84,11 +87,15 @@ final class OverrideCommand extends ServerCommand {
             invocation.warn(
                     Table.printable("the instance stays drained: " + String.join(", ", override.getDrainsList())));
         }
-        // Scripts read JSON here also without the option.
-        out.println(
-                isJson() || !Terminal.isPresent()
-                        ? json(override, true)
-                        : "Overridden. To undo it: roster override " + instance.text(key) + " --remove");
+        String done = "Overridden. To undo it: roster override " + instance.text(key) + " --remove";
+        if (isJson() || Terminal.isPresent()) {
+            print(override, done, out);
+        } else {
+            // Scripts read JSON here also without the option.
+            out.println(json(override, true));
+            out.flush();
+            invocation.progress(done);
+        }
     }
 
     /** The instance whose override is meant. It need not be registered any more. */

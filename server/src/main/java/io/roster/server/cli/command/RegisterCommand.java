@@ -9,6 +9,7 @@ import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +37,9 @@ final class RegisterCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) {
         InstanceKey key = instance.key();
+        // It may replace an instance that takes calls.
+        Optional<LastInstanceWarning> last =
+                weight == 0 ? Optional.of(new LastInstanceWarning(server, instance.service())) : Optional.empty();
         print(
                 server.registry()
                         .registerInstance(RegisterInstanceRequest.newBuilder()
@@ -50,5 +54,6 @@ final class RegisterCommand extends ServerCommand {
                                 .build()),
                 "Registered. To remove it: roster deregister " + instance.text(key),
                 out);
+        last.ifPresent(warning -> warning.check(invocation));
     }
 }
