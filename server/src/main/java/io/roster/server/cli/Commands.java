@@ -176,6 +176,13 @@ final class Commands {
 
     /** What is wrong with the arguments of a command or of the server, in one line. */
     static String problem(CommandLine.ParameterException wrong) {
+        if (wrong instanceof CommandLine.MissingParameterException missing
+                && missing.getMissing().stream()
+                        .anyMatch(
+                                each -> each.isPositional() && each.paramLabel().equals("IP:PORT"))) {
+            return wrong.getMessage()
+                    + ". This command is about one instance; roster instances SERVICE lists their addresses";
+        }
         if (!(wrong instanceof CommandLine.UnmatchedArgumentException unknown)) {
             return String.valueOf(wrong.getMessage());
         }

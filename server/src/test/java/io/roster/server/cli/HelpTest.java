@@ -4,12 +4,15 @@ package io.roster.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cli.command.Completion;
 import io.roster.server.cli.command.Examples;
 import io.roster.server.settings.Setting;
 import java.io.ByteArrayOutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +34,16 @@ class HelpTest {
         return Stream.of(ClientCommands.names(), Commands.LOCAL, List.of(CredentialCommands.NEW_KEY))
                 .flatMap(Collection::stream)
                 .toList();
+    }
+
+    @Test
+    void aMissingAddressNamesTheCommandThatListsAddresses() {
+        PrintWriter out = new PrintWriter(new StringWriter());
+
+        assertThatThrownBy(() -> ClientCommands.run("explain", List.of("explain", "shipping"), out, out))
+                .isInstanceOfSatisfying(
+                        CommandLine.ParameterException.class,
+                        wrong -> assertThat(Commands.problem(wrong)).contains("IP:PORT", "roster instances SERVICE"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.GroupFilter;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
@@ -53,6 +54,9 @@ final class SearchCommand extends ServerCommand {
         }
         if (!isJson()) {
             table.print(out);
+        }
+        if (table.isEmpty()) {
+            Hints.warnOfUnknownNamespace(server, invocation, filter.namespace);
         }
     }
 

@@ -6,6 +6,7 @@ import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ListServicesResponse;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.GroupFilter;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
@@ -49,6 +50,9 @@ final class ServicesCommand extends ServerCommand {
         } while (!page.getNextPageToken().isEmpty());
         if (!isJson()) {
             table.print(out);
+        }
+        if (table.isEmpty()) {
+            Hints.warnOfUnknownNamespace(server, invocation, filter.namespace);
         }
     }
 }

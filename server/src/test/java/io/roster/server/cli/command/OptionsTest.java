@@ -191,7 +191,7 @@ class OptionsTest {
         assertThat(works("rehearse stop --zone y --zone x").err())
                 .contains("--zone is repeated; only its last value has an effect: x");
         assertThat(works("-n test services -n prod").err()).contains("--namespace is repeated");
-        assertThat(works("-n test services -n test").err()).isEmpty();
+        assertThat(works("-n test services -n test").err()).doesNotContain("repeated");
         assertThat(works("services --user root --token-file unknown.token").err())
                 .contains("--token-file has no effect");
     }

@@ -78,7 +78,9 @@ class CopyAndRollbackTest {
 
         assertThat(run(3, COPY + " --dry-run")).contains("--- /dev/null", "+pool: 5", "Would copy");
         run(1, "config get NAME -n prod");
-        assertThat(run(0, COPY)).contains("Copied staging/DEFAULT_GROUP/" + name + " (revision " + source + ')');
+        assertThat(run(0, COPY))
+                .contains("Created prod/DEFAULT_GROUP/" + name + ". Copied from staging/DEFAULT_GROUP/" + name
+                        + " (revision " + source + ')');
 
         Configuration copy = stored("prod");
         assertThat(List.of(copy.getContent(), copy.getType(), copy.getDescription(), copy.getApp(), copy.getTags()))

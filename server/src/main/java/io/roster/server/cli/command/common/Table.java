@@ -40,6 +40,11 @@ public final class Table {
                 .toArray());
     }
 
+    /** Whether it has only its header. */
+    public boolean isEmpty() {
+        return rows.size() == 1;
+    }
+
     /** A number with its noun, whose plural ends in s: {@code 1 client}, {@code 2 clients}. */
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");

@@ -121,8 +121,12 @@ public final class ConfigApplyCommand extends ServerCommand {
         DeliveryWait wait = waiting.prepare(this, server, request.build());
         ApplyConfigsResponse result = send(server, request.build());
         show(result, files, out);
+        BatchReport report = new BatchReport(result, files);
+        if (!result.getRejected()) {
+            report.warn(new WriteWarnings(server, invocation));
+        }
         if (checkedSteps == null || isDryRun || result.getRejected()) {
-            conclude(result, out);
+            conclude(result, report, out);
             wait.await(AppliedKeys.of(result), AppliedKeys.revision(result), out);
         } else {
             out.flush();
@@ -286,7 +290,7 @@ public final class ConfigApplyCommand extends ServerCommand {
         }
     }
 
-    private void conclude(ApplyConfigsResponse result, PrintWriter out) {
+    private void conclude(ApplyConfigsResponse result, BatchReport report, PrintWriter out) {
         List<AppliedConfig> all = result.getConfigsList();
         if (result.getRejected()) {
             // A pipeline may accept "differs" for a pull request, but never a broken file.
@@ -302,6 +306,7 @@ public final class ConfigApplyCommand extends ServerCommand {
             throw CommandException.found("dry run: " + count + " to apply");
         }
         if (!isJson()) {
+            report.print(out);
             out.println(
                     changes == 0 ? "No changes." : "Applied " + count + " as revision " + result.getRevision() + '.');
         }

@@ -10,6 +10,7 @@ import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.InputFile;
+import io.roster.server.cli.command.common.Table;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -114,7 +115,7 @@ public final class ConfigChanges {
                 String content = new InputFile(draft.toString()).readText();
                 if (content.equals(before.getContent())) {
                     invocation.warnOfIgnored("if nothing is published", "--json", "--output", "--message", "--force");
-                    out.println("Nothing has changed.");
+                    out.println(Table.printable(WriteEffect.UNCHANGED.of(key()) + " Nothing was published."));
                 } else {
                     publish(
                             server,
@@ -175,7 +176,8 @@ public final class ConfigChanges {
                     .findFirst()
                     .orElseThrow(() -> new CommandException("not found: the history has no content of "
                             + key().getDataId() + "; see roster config list --deleted"));
-            print(
+            WriteReport report = new WriteReport(this, server, key());
+            report.restored(
                     server.configs()
                             .rollback(RollbackConfigRequest.newBuilder()
                                     .setKey(key())
@@ -183,6 +185,7 @@ public final class ConfigChanges {
                                     .setExpectedRevision(0)
                                     .setMessage(message)
                                     .build()),
+                    last.getRevision(),
                     out);
         }
     }
@@ -204,12 +207,13 @@ public final class ConfigChanges {
                 throw notFound();
             }
             DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+            WriteReport report = new WriteReport(this, server, key());
             DeleteConfigResponse deleted = server.configs()
                     .delete(DeleteConfigRequest.newBuilder()
                             .setKey(key())
                             .setMessage(message)
                             .build());
-            print(deleted, "Deleted.", out);
+            report.deleted(deleted, out);
             wait.await(List.of(key()), deleted.getRevision(), out);
         }
     }

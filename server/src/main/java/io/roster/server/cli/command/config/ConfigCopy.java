@@ -3,6 +3,7 @@
 package io.roster.server.cli.command.config;
 
 import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.ConfigWrite;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.server.cli.command.common.CommandException;
@@ -149,6 +150,15 @@ record ConfigCopy(ConfigVersions source, Configuration copied, ConfigVersions ta
         return target.isInherited()
                 ? request.setExpectedRevision(0).setBaseRevision(expectedRevision)
                 : request.setExpectedRevision(expectedRevision);
+    }
+
+    /** For {@link WriteWarnings}. The source is among them, so that it is not suggested as a similar name. */
+    List<ConfigWrite> writes() {
+        return List.of(
+                WriteWarnings.write(target.key(), copied.getContent())
+                        .setCreates(replaced.getRevision() == 0)
+                        .build(),
+                ConfigWrite.newBuilder().setKey(source.key()).build());
     }
 
     /** The dry run of the publication. */

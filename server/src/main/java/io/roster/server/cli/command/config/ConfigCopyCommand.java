@@ -73,7 +73,8 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
         if (copy.isUnchanged()) {
             print(
                     PublishConfigResponse.getDefaultInstance(),
-                    "Nothing was copied: " + copy.targetName() + " is already the same as " + copy.sourceName() + '.',
+                    WriteEffect.UNCHANGED.of(targetKey) + " Nothing was copied: it is already the same as "
+                            + copy.sourceName() + '.',
                     out);
             return;
         }
@@ -82,6 +83,7 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
         if (checked.hasCheck()) {
             warn(checked.getCheck());
         }
+        new WriteWarnings(server, invocation).print(copy.writes(), 0);
         if (!isJson() && (isDryRun || copy.replaces())) {
             copy.printDifferences(out);
         }
@@ -132,9 +134,11 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
                 .setMessage(message.isEmpty() ? "copied from " + copy.sourceName() : message)
                 .build();
         PublishConfigResponse published = server.configs().publish(request);
+        // The server has checked this condition.
+        WriteEffect effect = request.getExpectedRevision() == 0 ? WriteEffect.CREATED : WriteEffect.UPDATED;
         print(
                 published,
-                "Copied " + copy.sourceName() + " to " + copy.targetName() + ". Published as revision "
+                effect.of(request.getKey()) + " Copied from " + copy.sourceName() + ". Published as revision "
                         + published.getRevision() + '.',
                 out);
         wait.await(keys, published.getRevision(), out);

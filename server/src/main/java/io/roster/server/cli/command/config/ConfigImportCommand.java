@@ -103,7 +103,13 @@ public final class ConfigImportCommand extends ServerCommand {
         } else {
             request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
         }
-        report(send(server, request.build()).toBuilder().addAllLeftOut(leftOut).build(), out);
+        ImportConfigsResponse result = send(server, request.build());
+        report(result.toBuilder().addAllLeftOut(leftOut).build(), out);
+        BatchReport effects = new BatchReport(result);
+        if (!isDryRun && !isJson()) {
+            effects.print(out);
+        }
+        effects.warn(new WriteWarnings(server, invocation));
     }
 
     private static boolean hasDump(ConfigDirectory directory) {

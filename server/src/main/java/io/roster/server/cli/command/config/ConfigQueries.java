@@ -17,6 +17,7 @@ import io.roster.proto.v1.ListDeletedConfigsResponse;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.GroupFilter;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.NamespaceOption;
 import io.roster.server.cli.command.common.OutputFile;
 import io.roster.server.cli.command.common.ServerCommand;
@@ -57,6 +58,9 @@ public final class ConfigQueries {
             Table table = listsDeleted ? deleted(server, request, out) : existing(server, request, out);
             if (!isJson()) {
                 table.print(out);
+            }
+            if (table.isEmpty()) {
+                Hints.warnOfUnknownNamespace(server, invocation, filter.namespace);
             }
         }
 

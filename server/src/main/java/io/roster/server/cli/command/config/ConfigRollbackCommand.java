@@ -47,12 +47,9 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
                         .setMessage(message)
                         .build();
         DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
+        WriteReport report = new WriteReport(this, server, key());
         PublishConfigResponse published = server.configs().rollback(request);
-        print(
-                published,
-                "Rolled back to revision " + request.getToRevision() + ". Published as revision "
-                        + published.getRevision() + '.',
-                out);
+        report.restored(published, request.getToRevision(), out);
         wait.await(List.of(key()), published.getRevision(), out);
     }
 

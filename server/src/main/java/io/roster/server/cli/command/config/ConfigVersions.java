@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigHistoryRequest;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.config.ReleasedRollouts;
 import java.util.List;
 import java.util.Optional;
@@ -16,13 +18,21 @@ import java.util.Optional;
 record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
 
     static ConfigVersions read(Connection server, ConfigKey key) {
+        return read(server.configs(), key);
+    }
+
+    private static ConfigVersions read(ConfigGrpc.ConfigBlockingStub configs, ConfigKey key) {
         return new ConfigVersions(
                 key,
-                server.configs()
-                        .history(ConfigHistoryRequest.newBuilder()
-                                .setKey(key)
-                                .setLinearizable(true)
-                                .build()));
+                configs.history(ConfigHistoryRequest.newBuilder()
+                        .setKey(key)
+                        .setLinearizable(true)
+                        .build()));
+    }
+
+    /** Empty if they cannot be read quickly. */
+    static Optional<ConfigVersions> tryRead(Connection server, ConfigKey key) {
+        return Hints.read(server.configs(), configs -> read(configs, key));
     }
 
     /** The namespace's own stable version. Its revision is 0 if there is none. */
@@ -80,7 +90,7 @@ record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
                         .build());
     }
 
-    private List<Configuration> stableHistory() {
+    List<Configuration> stableHistory() {
         return history.getVersionsList().stream()
                 .filter(each -> each.getGray().isEmpty())
                 .toList();

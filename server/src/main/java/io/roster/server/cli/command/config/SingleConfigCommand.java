@@ -117,13 +117,14 @@ abstract class SingleConfigCommand extends ServerCommand {
 
     /** Publishes a content, and prints the result with its warnings. Returns the revision. */
     final long publish(Connection server, PublishConfigRequest request, PrintWriter out) {
+        WriteReport report = new WriteReport(this, server, key());
         PublishConfigResponse published = server.configs().publish(request);
         if (published.hasCheck()) {
             warn(published.getCheck());
         } else if (!request.getForce()) {
             invocation.warn(OLDER_CHECK);
         }
-        print(published, out);
+        report.published(published, request.getContent(), out);
         return published.getRevision();
     }
 
@@ -137,10 +138,6 @@ abstract class SingleConfigCommand extends ServerCommand {
 
     final CommandException notFound() {
         return CommandException.notFound("Configuration " + name + " was not found.");
-    }
-
-    final void print(PublishConfigResponse published, PrintWriter out) {
-        print(published, "Published as revision " + published.getRevision() + '.', out);
     }
 
     /** Programs get a content as it is, terminals without characters that could control them. */
