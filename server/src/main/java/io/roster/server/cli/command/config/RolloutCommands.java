@@ -123,6 +123,8 @@ public final class RolloutCommands {
             Configuration current = current(server);
             // The call's deadline must not run while a slow pipe is read.
             StartRolloutRequest request = request(server, current);
+            new WriteWarnings(server, invocation)
+                    .beforeRollout(key(), request.getPublish().getContent());
             Rollout started = server.configs().startRollout(request);
             if (started.hasCheck()) {
                 warn(started.getCheck());
