@@ -4,7 +4,7 @@
 // Previews changes of configurations, makes them one by one, and shows the result of each.
 import { html, useEffect, useRef, useState } from './preact.js';
 import { incomplete } from './api.js';
-import { Checked } from './config-check.js';
+import { Checked, Warnings } from './config-check.js';
 import { nameOf, Outcome } from './config-parts.js';
 import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
@@ -47,6 +47,7 @@ function Change({ plan, startsOpen }) {
         onToggle=${(/** @type {{target: HTMLDetailsElement}} */ { target }) => setOpen(target.open)}>
       <summary>${t('What a copy changes in {0}', key.namespace)}</summary>
       ${isOpen && html`<${Difference} ...${contents} />`}</details>`}
+    <${Warnings} ...${plan.writeWarnings} />
     ${check && html`<${Checked} check=${check} />`}
     ${plan.run && html`<${Listeners} audience=${plan.audience} />`}
     <${Failure} error=${error} />

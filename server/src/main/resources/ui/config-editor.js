@@ -16,7 +16,7 @@ import { useDraft } from './drafts.js';
 import { markerLine } from './lines.js';
 import { Action } from './parts.js';
 import { parameters } from './route.js';
-import { count, number, t } from './text.js';
+import { number, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
 /** @import { Draft } from './drafts.js' */
@@ -80,15 +80,14 @@ export function Editor({ config, onPublished }) {
   useEffect(() => {
     if (draft && number(stable.revision) > number(draft.base.revision) && isPublished(draft)) save(null);
   }, [stable.revision]);
-  /** @type {(mode: string, revision: string) => void} */
-  const onDone = (mode, revision) => {
-    if (mode === 'all') {
+  /** @type {(outcome: string, revision?: string) => void} */
+  const onDone = (outcome, revision) => {
+    if (revision) {
       const { content, type, encryptedDataKey } = contentRequest(key, reviewed);
       onPublished({ key, revision, content, type, encryptedDataKey, changedAtMs: String(Date.now()) });
       finish(reviewed);
-      setNote(t('Published as revision {0}.', count(revision)));
     }
-    if (mode === 'gray') setNote(t('Published as a gray version with revision {0}.', count(revision)));
+    setNote(outcome);
   };
   /** The buttons of the conflict vanish, so the focus moves to the text. @param {Draft} resolved */
   const onResolved = (resolved) => {

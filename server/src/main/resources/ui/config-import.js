@@ -6,12 +6,14 @@ import { html, useRef, useState } from './preact.js';
 import { call } from './api.js';
 import { Checked, Warnings } from './config-check.js';
 import { nameOf, Outcome, SelectedNamespace } from './config-parts.js';
+import { warningsOf } from './config-warnings.js';
 import { Action, Badge, Dialog, Form, Table } from './parts.js';
 import { fromServer, t } from './text.js';
 
 /**
  * @typedef {{key: import('./config-parts.js').ConfigKey, effect?: keyof effects, problem?: string, check?: object,
- *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean}} Imported
+ *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean, md5?: string,
+ *   writeWarnings?: object}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
 
@@ -34,7 +36,8 @@ const columns = [
   [t('Effect'), ({ config }) => html`${config.effect ? effects[config.effect] : t('left out')}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
   [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
-    ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} /></div>`}`],
+    ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} />
+      <${Warnings} ...${config.writeWarnings} /></div>`}`],
 ];
 
 /** @type {(file: File) => Promise<string>} */
@@ -44,6 +47,13 @@ const base64Of = (file) => new Promise((resolve, reject) => {
   reader.onerror = () => reject(reader.error);
   reader.readAsDataURL(file);
 });
+
+/** @param {DryRun} result */
+async function addWarnings({ configs = [] }) {
+  const changes = configs.filter(isChange);
+  const found = await warningsOf(changes.map(({ key, md5, effect }) => ({ key, md5, creates: effect === 'EFFECT_ADDED' })));
+  found.forEach((writeWarnings, index) => Object.assign(changes[index], { writeWarnings }));
+}
 
 /** @param {{request: {namespace: string}, result: DryRun, onDone: (note: string) => void}} props */
 function Preview({ request, result, onDone }) {
@@ -86,6 +96,7 @@ export function Import({ onClose, onDone }) {
     }
     const request = { archive: await base64Of(file), ...fields, strict: true };
     const result = await call('Config/Import', { ...request, checkOnly: true, listUnusable: true });
+    await addWarnings(result);
     if (edit === edits.current) setPreview({ request, result });
   };
   return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>

@@ -5,6 +5,7 @@
 import { call } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { chosenType } from './config-versions.js';
+import { warningsOf } from './config-warnings.js';
 import { t } from './text.js';
 
 /**
@@ -20,6 +21,7 @@ import { t } from './text.js';
  * @property {{before: string, after: string}} [contents]
  * @property {import('./drafts.js').Draft} [draft] the copy as a draft of the target; absent if the user cannot edit that
  * @property {object} [check] the server's check of the content
+ * @property {object} [writeWarnings] the server's warnings about the write
  * @property {Audience} [audience] absent if the user may not list listeners
  * @property {import('./config-parts.js').Rejection} [error] why it cannot be done
  * @property {(message: string) => Promise<unknown>} [run] absent if nothing can or must be done
@@ -152,5 +154,8 @@ export async function planCopy(from, namespace) {
     await call('Config/Publish', { ...request, message: message || origin }).catch(onRejected);
   };
   return Promise.all([call('Config/Publish', { ...request, checkOnly: true }), audienceOf(key)])
-    .then(([{ check }, audience]) => ({ ...comparison, check, audience, run }), (error) => ({ ...comparison, error }));
+    .then(async ([{ check, md5 }, audience]) => {
+      const [writeWarnings] = await warningsOf([{ key, md5, creates: !target }, { key: from }]);
+      return { ...comparison, check, writeWarnings, audience, run };
+    }, (error) => ({ ...comparison, error }));
 }

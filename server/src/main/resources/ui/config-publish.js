@@ -4,14 +4,16 @@
 // Publishes a draft: for all, as a canary rollout or as a gray release.
 import { html, useEffect, useState } from './preact.js';
 import { call } from './api.js';
-import { Verdict } from './config-check.js';
+import { Verdict, Warnings } from './config-check.js';
 import { GrayFields } from './config-grays.js';
 import { Recipients } from './config-listeners.js';
+import { nameOf } from './config-parts.js';
 import { Review } from './config-review.js';
 import { chosenType, isInherited, ownRevision } from './config-versions.js';
+import { useWarnings } from './config-warnings.js';
 import { Failure } from './parts.js';
 import { RolloutFields, startRollout } from './rollout-form.js';
-import { t } from './text.js';
+import { count, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
 /** @import { Draft } from './drafts.js' */
@@ -32,7 +34,27 @@ export const contentRequest = (key, { content, type, base }) => (
   { key, content, type: type || undefined, strict: true, encryptedDataKey: base.encryptedDataKey });
 
 /**
- * @param {{ config: ConfigState, draft: Draft, onDone: (mode: string, revision: string) => void,
+ * What a publish has done. The server has checked that it replaced the base of the draft.
+ * @type {(key: ConfigKey, draft: Draft, revision: string) => string}
+ */
+function outcomeOf(key, { base, content, type }, revision) {
+  const values = [`${key.namespace}/${nameOf(key)}`, count(revision)];
+  if (ownRevision(key, base) === '0') return t('Created {0}. Published as revision {1}.', ...values);
+  return content === base.content && ['', base.type].includes(type)
+    ? t('Unchanged {0}. Published as revision {1}.', ...values)
+    : t('Updated {0}. Published as revision {1}.', ...values);
+}
+
+/** @type {(key: ConfigKey, gray: string, hasExisted: boolean, revision: string) => string} */
+function grayOutcomeOf(key, gray, hasExisted, revision) {
+  const values = [gray, `${key.namespace}/${nameOf(key)}`, count(revision)];
+  return hasExisted
+    ? t('Updated the gray version {0} of {1} as revision {2}.', ...values)
+    : t('Created the gray version {0} of {1} as revision {2}.', ...values);
+}
+
+/**
+ * @param {{ config: ConfigState, draft: Draft, onDone: (outcome: string, stableRevision?: string) => void,
  *   onClose: () => void }} props
  */
 export function PublishDialog({ config, draft, onDone, onClose }) {
@@ -48,6 +70,7 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
   useEffect(() => {
     call('Config/Publish', { ...request, checkOnly: true }).then(setChecked, (error) => setChecked({ error }));
   }, []);
+  const warnings = useWarnings(Boolean(checked) && { key, md5: checked.md5, creates: base.revision === '0' });
   const replaced = grays.find((each) => each.gray === target.gray);
   // baseRevision is needed only where expectedRevision does not cover the base.
   const guard = mode === 'gray'
@@ -57,12 +80,15 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
   const submit = async (fields) => {
     const publish = { ...request, ...guard, message: fields.message, force };
     const { revision } = await (mode === 'canary' ? startRollout(publish, fields) : call('Config/Publish', publish));
-    onDone(mode, revision);
+    if (mode === 'all') onDone(outcomeOf(key, draft, revision), revision);
+    if (mode === 'gray') onDone(grayOutcomeOf(key, target.gray, Boolean(replaced), revision));
   };
   const isInvalid = checked?.error?.code === 'invalid_argument';
   const maySkip = isInvalid || checked?.error?.code === 'resource_exhausted';
   return html`<${Review} config=${config} title=${t('Publish {0}', key.dataId)} base=${base} after=${draft.content}
-      button=${modes[mode].button} disabled=${!checked || (isInvalid && !force)} submit=${submit} onClose=${onClose}>
+      button=${modes[mode].button} disabled=${!checked || !warnings || (isInvalid && !force)} submit=${submit}
+      onClose=${onClose}>
+    <${Warnings} ...${warnings} />
     ${draft.type && draft.type !== chosenType(base) && html`<p>${t('The type becomes {0}.', draft.type)}</p>`}
     ${checked && !checked.error && html`<${Verdict} check=${checked.check} />`}
     <${Failure} error=${checked?.error} />

@@ -3,8 +3,10 @@
 
 // The confirmation of each change of a configuration: the diff, the recipients and a reason.
 import { html, useState } from './preact.js';
+import { Warnings } from './config-check.js';
 import { Recipients } from './config-listeners.js';
 import { ownRevision, useContent } from './config-versions.js';
+import { useWarnings } from './config-warnings.js';
 import { Difference } from './difference.js';
 import { Dialog, Failure } from './parts.js';
 import { t } from './text.js';
@@ -49,15 +51,18 @@ export function Review({ config, title, base, after, button, disabled, outdated,
 /**
  * Confirms that a version replaces the one that was stable when the dialog opened.
  * @param {{ config: ConfigState, version: Version, title: string, button: string, onClose: () => void,
- *   run: (request: object, version: Version) => Promise<void>, children?: unknown }} props
+ *   run: (request: object, version: Version) => Promise<void>, disabled?: boolean, children?: unknown }} props
  */
-export function ReplaceDialog({ config, version, run, children, ...dialog }) {
+export function ReplaceDialog({ config, version, run, disabled, children, ...dialog }) {
   const { key } = config;
   const [base] = useState(config.stable);
   const { loaded, error } = useContent(key, version);
+  const warnings = useWarnings(!version.removed && { key, toRevision: version.revision });
   /** @param {Record<string, string>} fields */
   const submit = ({ message }) => loaded && run({ key, message, expectedRevision: ownRevision(key, base) }, loaded);
-  return html`<${Review} ...${dialog} config=${config} base=${base} after=${loaded?.content} submit=${submit}>
+  return html`<${Review} ...${dialog} config=${config} base=${base} after=${loaded?.content} submit=${submit}
+      disabled=${disabled || !warnings}>
+    <${Warnings} ...${warnings} />
     <${Failure} error=${error} />${children}
     <${Recipients} config=${config} mode=${version.removed ? 'delete' : 'all'} gray=${version.rule && version.gray} />
   <//>`;

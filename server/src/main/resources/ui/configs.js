@@ -10,6 +10,7 @@ import { Export, ExportSelected } from './config-export.js';
 import { Import } from './config-import.js';
 import { mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { planDeletion } from './config-plans.js';
+import { WriteWarnings } from './config-warnings.js';
 import { Action, Badge, Dialog, Failure, Form, Pages, Table, useFilter } from './parts.js';
 import { silence, usePoll } from './poll.js';
 import { RunningRollouts } from './rollout.js';
@@ -54,7 +55,8 @@ function Restore({ config: { key }, lastRevision, onDone }) {
   if (!lastRevision) return t('content expired');
   if (!mayWrite(key)) return null;
   return html`<${Action} label=${t('Restore {0}', key.dataId)} namespace=${key.namespace} run=${restore}
-    question=${t('Listeners get its last content again.')}>${t('Restore')}<//>`;
+    question=${html`${t('Listeners get its last content again.')}
+      <${WriteWarnings} write=${{ key, toRevision: lastRevision }} />`}>${t('Restore')}<//>`;
 }
 
 /** Marks the first match, which ignores the case of ASCII letters as the server does. */

@@ -17,8 +17,8 @@ import { t } from './text.js';
  * @property {string} effect
  * @property {(row: Row) => boolean} appliesTo
  * @property {(service: Service, row: Row, fields: Fields, minHealthy: number) => Promise<Result | void>} run
- * @property {boolean} [stopsTraffic]
- * @property {() => unknown} [fields]
+ * @property {(row: Row, fields: Fields) => boolean} [stopsTraffic] whether the instance gets no calls afterwards
+ * @property {(onInput: (event: { target: HTMLInputElement }) => void) => unknown} [fields]
  * @property {string} [again] the button after a partial failure
  * @property {string} [success] without it, the dialog closes
  */
@@ -45,7 +45,7 @@ export const actions = [
     effect: t('Takes the instances out of traffic, and waits until every subscriber has the new list. To bring them back, choose Enable.'),
     appliesTo: () => true,
     run: (service, row, fields, minHealthy) => drain(service, row, minHealthy),
-    stopsTraffic: true,
+    stopsTraffic: () => true,
     again: t('Wait again'),
     success: t('All subscribers have the new list. Let running requests finish, then stop the application.'),
   },
@@ -56,7 +56,7 @@ export const actions = [
     run: async (service, row) => {
       await call('Operator/SetOverride', { service, instance: row.instanceKey, enabled: false });
     },
-    stopsTraffic: true,
+    stopsTraffic: () => true,
   },
   {
     title: t('Enable'),
@@ -69,9 +69,11 @@ export const actions = [
     effect: t('These values take precedence over those that the application registers.'),
     appliesTo: () => true,
     run: change,
-    fields: () => html`
+    stopsTraffic: (row, { weight }) => Number.parseFloat(weight) === 0,
+    fields: (onInput) => html`
       <label>${t('Weight')}
-        <input name="weight" type="number" min="0" max="10000" step="any" placeholder=${t('unchanged')} /></label>
+        <input name="weight" type="number" min="0" max="10000" step="any" placeholder=${t('unchanged')}
+          onInput=${onInput} /></label>
       <label>${t('Metadata key')}<input name="key" /></label>
       <label>${t('Value')}<input name="value" /></label>`,
   },
@@ -80,6 +82,7 @@ export const actions = [
     effect: t('The registered values apply again.'),
     appliesTo: (row) => overrideText(row.override) !== '' && !row.drains.length,
     run: removeOverride,
+    stopsTraffic: ({ instance }) => instance.enabled === false || instance.weight === 0,
   },
   {
     title: t('Deregister'),
@@ -88,7 +91,7 @@ export const actions = [
     run: async (service, { instanceKey, instance }) => {
       await call('Registry/DeregisterInstance', { service, instance: instanceKey, ephemeral: instance.ephemeral });
     },
-    stopsTraffic: true,
+    stopsTraffic: () => true,
   },
 ];
 

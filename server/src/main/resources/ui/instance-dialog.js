@@ -45,7 +45,13 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
   const sent = useRef('');
   const targets = targetsOf(action, selected);
   const skipped = selected.filter((row) => !targets.includes(row)).map((row) => address(row.instance));
-  const keys = new Set(targets.map((row) => row.key));
+  const [typed, setTyped] = useState({});
+  /** @param {{ target: HTMLInputElement }} event */
+  const onInput = ({ target }) => setTyped({ ...typed, [target.name]: target.value });
+  const stopped = targets.filter((row) => action.stopsTraffic?.(row, typed));
+  const stopsTraffic = stopped.length > 0;
+  // A weight of 0 is typed later, and then stops all targets.
+  const keys = new Set((stopsTraffic ? stopped : targets).map((row) => row.key));
   /** @param {Row[]} all */
   const effectOn = (all) => {
     const left = all.filter((row) => isServing(row) && !keys.has(row.key)).length;
@@ -83,9 +89,9 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
     setPhase('running');
     setFailure(null);
     try {
-      if (action.stopsTraffic) await checkEffect();
+      if (stopsTraffic) await checkEffect();
       const all = await runAll(fields);
-      if (action.stopsTraffic && all.some((each) => each.error)) await checkEffect();
+      if (stopsTraffic && all.some((each) => each.error)) await checkEffect();
       if (all.some((each) => !each.isDone)) setPhase('incomplete');
       else if (action.success) setPhase('done');
       else onClose();
@@ -101,13 +107,13 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
     <ul class="plain">${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
     ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
     <${Failure} error=${failure} />
-    ${action.stopsTraffic && (shown.leavesNone
+    ${stopsTraffic && (shown.leavesNone
       ? html`<p class="bad">${t('This leaves no healthy instance.')}</p>`
       : html`<p>${t('Healthy instances afterwards: {0}', count(shown.left))}</p>`)}
-    ${action.stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
+    ${stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
     ${phase === 'done'
       ? html`<${Success}>${action.success}<//>`
       : html`<${Form} submit=${submit} button=${(phase === 'incomplete' && action.again) || action.title}>
-        ${action.fields?.()}<//>`}
+        ${action.fields?.(onInput)}<//>`}
   <//>`;
 }

@@ -148,6 +148,20 @@ class ConsoleIT {
     }
 
     @Test
+    void dialogsWarnBeforeALikelyMistake() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient shop = server.client().build()) {
+            shop.configs().publish("shop.yaml", "limit: 5");
+            shop.configs().subscribe("shop.yaml", config -> {
+                if (config.isPresent() && config.get().content().contains("900")) {
+                    throw new IllegalArgumentException("the limit is too high");
+                }
+            });
+            run("writes", server.port());
+        }
+    }
+
+    @Test
     void aRejectedPublicationShowsItsReasonAndCanBeRestored() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient one = server.client().build();
