@@ -29,9 +29,6 @@ final class YamlStructure {
     /** Further keys and anchors are not remembered, so that the longest content needs some 10 MB. */
     private static final int MAX_REMEMBERED = 100_000;
 
-    /** The parser copies the prefix of a %TAG directive for each node that uses it. */
-    private static final int MAX_TAG_PREFIX = 1_000;
-
     private static final Pattern STANDARD_TAG = Pattern.compile(
             "!|tag:yaml.org,2002:(str|int|float|bool|null|map|seq|set|omap|pairs|binary|timestamp|merge)");
 
@@ -62,12 +59,8 @@ final class YamlStructure {
      * @throws ParserException if it is a mistake
      */
     void check(Event event) {
-        if (event instanceof DocumentStartEvent document) {
+        if (event instanceof DocumentStartEvent) {
             anchors.clear();
-            if (document.getTags().values().stream().anyMatch(prefix -> prefix.length() > MAX_TAG_PREFIX)) {
-                throw new ParserException(
-                        "a tag prefix has more than " + MAX_TAG_PREFIX + " characters", event.getStartMark());
-            }
         } else if (event instanceof CollectionEndEvent) {
             keys -= levels.pop().keys.size();
         } else if (event instanceof NodeEvent node) {
