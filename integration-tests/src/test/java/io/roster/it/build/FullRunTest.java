@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and fails, skips or kills the run when a variable names its step.
  */
 @Tag("packages")
-@Tag("gate")
 class FullRunTest {
     private static final String MAVEN = """
             for each; do

@@ -32,13 +32,24 @@ class ScheduleTest {
         ModelCluster.run(schedule);
     }
 
-    /** {@code -Droster.schedules} sets their number. */
     @Test
     @Tag("cluster")
     @Tag("gate")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void aSampleOfRandomSchedules() {
+        checkRandomSchedules(200);
+    }
+
+    /** {@code -Droster.schedules} sets their number. */
+    @Test
+    @Tag("cluster")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void randomSchedules() {
-        Property.checkExactly(Integer.getInteger("roster.schedules", 1_000), values -> {
+        checkRandomSchedules(Integer.getInteger("roster.schedules", 1_000));
+    }
+
+    private static void checkRandomSchedules(int count) {
+        Property.checkExactly(count, values -> {
             Schedule schedule = Schedule.random(new Random(values.nextLong()));
             if (fails(schedule)) {
                 Schedule shortest = schedule.shrink(ScheduleTest::fails);

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What happens to overrides and drains when a migration copies their instances from the source. */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveOverridesTest extends Sites {
     @Test
