@@ -22,7 +22,7 @@ await click('Start the rollout');
 await see('the exclusion app:reprot matches no known listener');
 await see('Requires a start with the content');
 const clients = page.getByRole('region', { name: 'Canary rollout' }).getByRole('row');
-await clients.filter({ hasText: /report 127.0.0.9:8080.*chosen/s }).waitFor();
+await clients.filter({ hasText: /report at 127.0.0.9:8080.*chosen/s }).waitFor();
 await see(/report at 127.0.0.9:8080 .* needs a restart/);
 await shot('rollout-clients');
 await confirm('Publish for all', 'Publish for all');

@@ -7,6 +7,7 @@ import { call, useCall } from './api.js';
 import { Warnings } from './config-check.js';
 import { isInherited, useContent } from './config-versions.js';
 import { Difference } from './difference.js';
+import { nameText } from './listener-name.js';
 import { OutdatedClients } from './outdated-clients.js';
 import { Action, Failure, Table } from './parts.js';
 import { warningsOfStart } from './rollout-form.js';
@@ -74,7 +75,7 @@ function Clients({ rollout, change }) {
     ...(rollout.exclusions ?? []).map(({ client, user, app }) => ({ id: client, user, app, state: t('excluded') })),
   ].map((row) => ({ ...row, key: [row.id, row.user, row.app, row.state, row.detail].join() }));
   return rows.length > 0 && html`<${Table} caption=${t('Canary rollout')} rows=${rows} columns=${[
-    [t('Client'), (row) => html`${row.app} ${row.instance || row.address} <span class="meta mono">${row.id}</span>`],
+    [t('Client'), (row) => html`${row.address ? nameText({ app: row.app, address: row.instance || row.address }) : row.app} <span class="meta mono">${row.id}</span>`],
     [t('User'), (row) => row.user],
     [t('Namespace'), (row) => row.namespace],
     [t('State'), (row) => html`${row.state} ${row.detail && html`<span class="meta">${fromServer(row.detail, row.codedDetail)}</span>`}`],

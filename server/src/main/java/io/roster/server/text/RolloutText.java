@@ -46,6 +46,7 @@ public enum RolloutText implements Template {
     UNTESTED_FIRST("{0}; {1}"),
     START_UNTESTED(
             "some values were not tested, because they need a restart and no client of {0} has started with them"),
+    PARTLY_UNTESTED("some values were not tested"),
     SECRETS_UNTESTED("the sealed values were not tested, because clients of {0} got only ciphertext"),
     TAKEN_FOR_JOBS("{0} ended gracefully with the new content, which was taken for the end of a job"),
     NONE_PASSED("no client of {0} has passed the step: {1}"),

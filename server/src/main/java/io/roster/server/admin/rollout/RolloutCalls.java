@@ -274,7 +274,7 @@ public final class RolloutCalls {
     }
 
     private RolloutEncoder encoder(Caller caller, RolloutStatus status) {
-        return new RolloutEncoder(status, visibleTo(caller, status.key()));
+        return new RolloutEncoder(status, namespace -> mayOperate(caller, namespace, status.key()));
     }
 
     private Predicate<ListenerIdentity> visibleTo(Caller caller, ConfigKey key) {

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 /**
  * Encodes a rollout for one caller.
  *
- * @param isVisible whether the caller may see a client, which may be of a namespace that inherits the configuration
+ * @param isVisible whether the caller may see the clients of a namespace, which may inherit the configuration
  */
-record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisible) {
+record RolloutEncoder(RolloutStatus status, Predicate<String> isVisible) {
 
     private static final int MAX_CLIENTS = 100;
 
@@ -64,11 +64,12 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
     Rollout.Builder details() {
         Rollout.Builder message = summary();
         progress().places().stream()
-                .filter(place -> isVisible.test(place.client()) && progress().reaches(place.client()))
+                .filter(place ->
+                        isVisible.test(place.client().namespace()) && progress().reaches(place.client()))
                 .limit(MAX_CLIENTS)
                 .forEach(place -> message.addChosen(client(place.client(), place.application(), place.instance())));
         List<Failure> failures = progress().failures().stream()
-                .filter(failure -> isVisible.test(failure.client()))
+                .filter(failure -> isVisible.test(failure.client().namespace()))
                 .distinct()
                 .toList();
         for (Failure failure : failures) {
@@ -89,19 +90,24 @@ record RolloutEncoder(RolloutStatus status, Predicate<ListenerIdentity> isVisibl
         return message;
     }
 
-    /** The full reason may name any chosen or failed client. The message for the history names none. */
+    /** The full reason may name any chosen or failed client, and their applications. The message for the history names none. */
     private Sentence reason() {
         Stream<ListenerIdentity> clients = Stream.concat(
                 progress().places().stream().map(Place::client),
                 progress().failures().stream().map(Failure::client));
-        if (status.reason().isEmpty() || clients.allMatch(isVisible)) {
+        Stream<String> namespaces = Stream.concat(
+                clients.map(ListenerIdentity::namespace),
+                progress().participants().stream()
+                        .filter(each -> each.isRemarkable() || each.mustPass())
+                        .map(each -> each.application().namespace()));
+        if (status.reason().isEmpty() || namespaces.allMatch(isVisible)) {
             return status.reason();
         }
         Outcome outcome = status.rollout().outcome();
         Sentence running =
                 progress().pause() == null ? RolloutText.ROLLOUT_WAITING.of() : RolloutText.ROLLOUT_PAUSED.of();
         return RolloutText.DETAILS_HIDDEN.of(
-                outcome == null ? running : new RolloutTexts(status.rollout()).message(outcome.change()));
+                outcome == null ? running : new RolloutTexts(status.rollout()).withoutNames(outcome));
     }
 
     private Progress progress() {

@@ -156,6 +156,12 @@ record RolloutTexts(Rollout rollout) {
                 .orElse(Sentence.of(change.message()));
     }
 
+    /** An outcome for a user who may not see all clients. */
+    Sentence withoutNames(Outcome outcome) {
+        boolean isUntested = outcome.text().code().equals(RolloutText.UNTESTED_FIRST.name());
+        return clauses(isUntested ? RolloutText.PARTLY_UNTESTED.of() : Sentence.EMPTY, message(outcome.change()));
+    }
+
     static Sentence clauses(Sentence... parts) {
         return Sentence.join(CommonText.SEMICOLON, List.of(parts));
     }

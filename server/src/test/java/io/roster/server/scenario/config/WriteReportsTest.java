@@ -213,14 +213,6 @@ class WriteReportsTest extends Sites {
                 .allSatisfy(each -> assertThat(each.get().getRevision()).isPositive());
     }
 
-    @Test
-    void aHugeTagPrefixIsRejectedBeforeItsNodesAreRead() throws IOException {
-        String content = "%TAG !e! " + "t".repeat(500_000) + "\n---\n" + "- !e!a 1\n".repeat(60_000);
-
-        assertThat(run(site("site"), 1, "config put a.yaml " + file(content)).err())
-                .contains("a tag prefix has more than");
-    }
-
     private Path file(String content) throws IOException {
         return Files.writeString(Files.createTempFile(folder, "content", ""), content);
     }

@@ -9,6 +9,7 @@ import io.roster.proto.v1.RolloutClient;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.text.Durations;
+import io.roster.server.text.RolloutText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +29,20 @@ final class RolloutDescription {
     /** The same without that revision. */
     static String summary(Rollout rollout) {
         if (rollout.getState() == Rollout.State.STATE_FINISHED) {
-            return "Published for all listeners: " + rollout.getReason() + '.';
+            return promoted(rollout);
         }
         if (rollout.getOutcome() == Rollout.Outcome.OUTCOME_SUPERSEDED) {
             return "Superseded: the configuration was published, rolled back or deleted during the rollout.";
         }
         return isRolledBack(rollout) ? "Rolled back: " + rollout.getReason() + '.' : progress(rollout);
+    }
+
+    /** What was not tested comes first. */
+    private static String promoted(Rollout rollout) {
+        String reason = rollout.getReason();
+        return rollout.getCodedReason().getCode().equals(RolloutText.UNTESTED_FIRST.name())
+                ? Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ". Published for all listeners."
+                : "Published for all listeners: " + reason + '.';
     }
 
     static boolean isRolledBack(Rollout rollout) {
