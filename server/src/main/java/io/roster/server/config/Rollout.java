@@ -89,7 +89,7 @@ public record Rollout(
             return excludes(client, client.app());
         }
 
-        /** @param application the name that the client is judged under */
+        /** Whether a client is excluded, also by the application name that it is judged under. */
         public boolean excludes(ListenerIdentity client, String application) {
             return chosen().excludes(client, application);
         }
