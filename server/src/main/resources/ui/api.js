@@ -81,7 +81,11 @@ function noteStale() {
   }, 2000);
 }
 
+/** Counts the logins, because a late rejection of an earlier session must not end the present one. */
+let logins = 0;
+
 async function send(path, headers, body) {
+  const login = logins;
   let response;
   try {
     response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers: { ...headers, 'Roster-Coded-Errors': 'true' }, body });
@@ -91,7 +95,7 @@ async function send(path, headers, body) {
   const answer = await response.json().catch(() => ({}));
   if (response.headers.get('Roster-Stale') === 'true') noteStale();
   // A wrong password does not end the session.
-  if (response.status === 401 && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
+  if (response.status === 401 && login === logins && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
   // Errors without a message come from a proxy.
   if (!answer.message && [502, 503, 504].includes(response.status)) throw new CallError('unavailable', t('the server cannot be reached'));
   if (!response.ok) throw new CallError(answer.code ?? String(response.status), answer.message ?? `HTTP ${response.status} ${response.statusText}`, answer.coded);
@@ -102,6 +106,7 @@ async function send(path, headers, body) {
 let renewalMs = 300_000;
 let renewalTimer;
 let lastSession;
+let lastLogout;
 onEvent((event) => event === 'unauthenticated' && clearInterval(renewalTimer));
 
 /** Who uses the console, and what it may do. The call renews the login, and repeats until the login ends. */
@@ -121,7 +126,15 @@ export async function session() {
 }
 
 const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
-export const logIn = (user, password) => send('/ui/login', form, new URLSearchParams({ user, password }).toString());
+
+export async function logIn(user, password) {
+  // The form can appear before the response to a logout, which would delete the new cookie.
+  await Promise.allSettled([lastLogout]);
+  const answer = await send('/ui/login', form, new URLSearchParams({ user, password }).toString());
+  logins++;
+  return answer;
+}
+
 export const signOnProviders = () => send('/ui/sso/providers', {});
 export const startSignOn = (provider, redirectUri) => send('/ui/sso/start', form, new URLSearchParams({ provider, redirectUri }).toString());
 export const finishSignOn = (callback) => send('/ui/sso/finish', form, callback.toString());
@@ -130,7 +143,8 @@ export async function logOut() {
   // A late renewal would set the cookie again.
   await Promise.allSettled([lastSession]);
   clearInterval(renewalTimer);
-  return send('/ui/logout', form, '');
+  lastLogout = send('/ui/logout', form, '');
+  return lastLogout;
 }
 
 let source = null;
