@@ -11,7 +11,8 @@ await setContent(page, 'limit: 6');
 await click('Publish');
 await page.getByLabel('Canary rollout').check();
 await page.getByLabel('Excluded clients').fill('app:reprot');
-await click('Use the example for Spring Boot');
+// The dialog grows when its responses arrive, so a click could miss the button.
+await page.getByRole('button', { name: 'Use the example for Spring Boot' }).press('Enter');
 const query = page.getByLabel('PromQL query');
 assert.match(await query.inputValue(), /or absent\(rate/);
 await checkAccessibility('the form of a rollout');
