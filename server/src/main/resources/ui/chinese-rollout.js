@@ -55,7 +55,7 @@ export default {
   CANARY_IDLE: '没有流量，将由其他客户端接替',
   CANARY_STOPPED_EARLY: '收到内容后很快停止',
   QUERY_RETURNED: '查询返回了 {0} = {1}',
-  QUERY_UNGUARDED: '查询未防范数据缺失，指标名称有误或样本不足时也会通过；请用 absent() 添加防护',
+  QUERY_UNGUARDED: '查询未防范数据缺失，指标名称有误或样本不足时也会通过；请对被比较的表达式添加 absent()',
   QUERY_AWAITED: '查询尚无覆盖整个阶段的结果',
   QUERY_NAMES_NONE: '$instances 未匹配任何选中的客户端；客户端须正在监听，且独占主机或已注册实例',
   QUERY_REJECTED: 'Prometheus 无法执行查询：{0}',

@@ -62,7 +62,7 @@ public enum RolloutText implements Template {
     CANARY_STOPPED_EARLY("stopped soon after it got the content"),
     QUERY_RETURNED("the query returned {0} = {1}"),
     QUERY_UNGUARDED("the query has no guard against missing data, so it also passes with a wrong metric name or too"
-            + " few samples; add one with absent()"),
+            + " few samples; add absent() around the expression that it compares"),
     QUERY_AWAITED("the query has no result for the whole step yet"),
     QUERY_NAMES_NONE("$instances matches no chosen client; a client needs to listen, and to have its own"
             + " host or a registered instance"),

@@ -40,6 +40,8 @@ record Query(String template, String instances) {
             Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|`[^`]*`?|#[^\r\n]*");
 
     private static final Pattern GUARD = Pattern.compile("(?<![\\w:])absent(_over_time)?\\s*\\(");
+    private static final Pattern GUARD_OF_METRIC = Pattern.compile(GUARD + "[^()]*\\)");
+    private static final Pattern RATE = Pattern.compile("(?<![\\w:])(i?rate|increase|i?delta|deriv)\\s*\\(");
 
     /** Four of Prometheus's default scrape intervals: it must find a new client, and a rate needs two samples. */
     private static final long FIRST_RATE_MS = 240_000;
@@ -96,7 +98,12 @@ record Query(String template, String instances) {
 
     /** Whether it calls {@code absent} or {@code absent_over_time}. Otherwise it passes when its data is missing. */
     static boolean hasGuard(String template) {
-        return GUARD.matcher(STRING_OR_COMMENT.matcher(template).replaceAll(" "))
+        String code = STRING_OR_COMMENT.matcher(template).replaceAll(" ");
+        // A rate needs two samples, so it can be missing although its metric is present.
+        return GUARD.matcher(
+                        RATE.matcher(code).find()
+                                ? GUARD_OF_METRIC.matcher(code).replaceAll(" ")
+                                : code)
                 .find();
     }
 

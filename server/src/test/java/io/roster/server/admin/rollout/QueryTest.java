@@ -105,6 +105,13 @@ class QueryTest {
     }
 
     @Test
+    void aGuardOfTheMetricAloneDoesNotCoverItsRate() {
+        assertThat(Query.hasGuard("rate(a[1m]) > 1 or absent(a{b=~\"(c)\"})")).isFalse();
+        assertThat(Query.hasGuard("rate(a[1m]) > 1 or absent(a) or absent(sum by (b) (rate(a[1m])))"))
+                .isTrue();
+    }
+
+    @Test
     void theManualTheHelpAndTheConsoleHaveTheSameGuardedExample() throws IOException {
         String example = Files.readString(Path.of("docs/rollouts.md"))
                 .split("```promql\n", 2)[1]
