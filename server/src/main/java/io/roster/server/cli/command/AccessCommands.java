@@ -14,6 +14,7 @@ import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.SavedLogin;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
@@ -116,9 +117,22 @@ final class AccessCommands {
                     .addAllGrants(grants(grants, invocation::warn))
                     .addAllRoles(roles);
             String password = Terminal.password("Password for " + name + " (leave empty to keep the current one)");
+            NamedWrite write =
+                    new NamedWrite(
+                            "user",
+                            name,
+                            Hints.read(
+                                    server.operator(),
+                                    stub -> stub
+                                            .listPrincipals(ListPrincipalsRequest.getDefaultInstance())
+                                            .getPrincipalsList()
+                                            .stream()
+                                            .map(each -> each.getName())
+                                            .toList()));
             SetUserResponse saved =
                     server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build());
-            print(saved, "Saved user " + name + '.', out);
+            print(saved, write.confirmation(), out);
+            write.warnOfSimilarName(invocation);
             if (!saved.getNotice().isEmpty()) {
                 invocation.warn(saved.getNotice());
             }

@@ -14,6 +14,7 @@ import io.roster.proto.v1.NamespaceUse;
 import io.roster.proto.v1.SetNamespaceRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.common.Terminal;
@@ -62,13 +63,26 @@ final class NamespaceCommands {
         protected void run(Connection server, PrintWriter out) {
             Namespace.Builder namespace =
                     Namespace.newBuilder().setId(id).setName(name).setDescription(description);
+            NamedWrite write =
+                    new NamedWrite(
+                            "namespace",
+                            id,
+                            Hints.read(
+                                    server.operator(),
+                                    stub -> stub
+                                            .listNamespaces(ListNamespacesRequest.getDefaultInstance())
+                                            .getNamespacesList()
+                                            .stream()
+                                            .map(Namespace::getId)
+                                            .toList()));
             print(
                     server.operator()
                             .setNamespace(SetNamespaceRequest.newBuilder()
                                     .setNamespace(parent == null ? namespace : namespace.setParent(parent))
                                     .build()),
-                    "Saved.",
+                    write.confirmation(),
                     out);
+            write.warnOfSimilarName(invocation);
         }
     }
 
@@ -101,7 +115,7 @@ final class NamespaceCommands {
             if (isConfirmed) {
                 warnOf(deleted.getUse());
             }
-            print(deleted, "Deleted.", out);
+            print(deleted, "Deleted namespace " + id + '.', out);
         }
 
         private NamespaceUse use(Connection server) {

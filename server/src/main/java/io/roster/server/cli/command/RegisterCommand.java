@@ -5,8 +5,13 @@ package io.roster.server.cli.command;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.RegisterInstanceRequest;
+import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.SearchRequest;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
+import io.roster.server.cli.command.common.Table;
+import io.roster.server.text.Host;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +45,8 @@ final class RegisterCommand extends ServerCommand {
         // It may replace an instance that takes calls.
         Optional<LastInstanceWarning> last =
                 weight == 0 ? Optional.of(new LastInstanceWarning(server, instance.service())) : Optional.empty();
+        String verb = NamedWrite.verb(Hints.read(server.registry(), registry -> exists(registry, key)));
+        String hint = Hints.ofNewService(server, invocation, instance.service().getName());
         print(
                 server.registry()
                         .registerInstance(RegisterInstanceRequest.newBuilder()
@@ -52,8 +59,29 @@ final class RegisterCommand extends ServerCommand {
                                         .setEphemeral(false)
                                         .putAllMetadata(metadata))
                                 .build()),
-                "Registered. To remove it: roster deregister " + instance.text(key),
+                verb + " instance " + Table.address(key) + " of " + ServiceArgument.label(instance.service())
+                        + ". To remove it: roster deregister " + instance.text(key),
                 out);
+        if (!hint.isEmpty()) {
+            invocation.warn("service " + ServiceArgument.label(instance.service()) + " is new." + hint);
+        }
         last.ifPresent(warning -> warning.check(invocation));
+    }
+
+    private boolean exists(RegistryGrpc.RegistryBlockingStub registry, InstanceKey key) {
+        SearchRequest request = SearchRequest.newBuilder()
+                .setText(Table.address(key))
+                .setPageSize(PAGE)
+                .build();
+        String service = ServiceArgument.label(instance.service());
+        String cluster = key.getCluster().isEmpty() ? "DEFAULT" : key.getCluster();
+        return registry.search(request).getServicesList().stream()
+                .filter(found ->
+                        ServiceArgument.label(found.getSummary().getService()).equals(service))
+                .flatMap(found -> found.getInstancesList().stream())
+                .map(each -> each.getKey())
+                .anyMatch(each -> each.getPort() == key.getPort()
+                        && Host.same(each.getIp(), key.getIp())
+                        && each.getCluster().equals(cluster));
     }
 }

@@ -207,7 +207,7 @@ final class ServiceCommands {
                             .deleteService(DeleteServiceRequest.newBuilder()
                                     .setService(service.ref())
                                     .build()),
-                    "Deleted.",
+                    "Deleted service " + ServiceArgument.label(service.ref()) + '.',
                     out);
         }
     }

@@ -213,6 +213,21 @@ class WriteReportsTest extends Sites {
                 .allSatisfy(each -> assertThat(each.get().getRevision()).isPositive());
     }
 
+    @Test
+    void instancesAndNamespacesAreCreatedOrUpdatedWithAHintAtASimilarName() throws IOException {
+        Site site = site("site");
+
+        assertThat(run(site, "register payments 127.0.0.9:1").out())
+                .startsWith("Created instance 127.0.0.9:1 of payments (namespace public).");
+        run(site, "drain payments 127.0.0.9:1");
+        assertThat(run(site, "register payments 127.0.0.9:1").out()).startsWith("Updated instance");
+        assertThat(run(site, "register payments 127.0.0.9:2").err()).isEmpty();
+        assertThat(run(site, "register payment 127.0.0.9:1").err()).contains("is new. Did you mean payments?");
+        assertThat(run(site, "namespace create staging").out()).startsWith("Created namespace staging.");
+        assertThat(run(site, "namespace create staging").out()).startsWith("Updated namespace staging.");
+        assertThat(run(site, "namespace create stagign").err()).contains("Did you mean staging?");
+    }
+
     private Path file(String content) throws IOException {
         return Files.writeString(Files.createTempFile(folder, "content", ""), content);
     }

@@ -268,7 +268,9 @@ class DiagnosisTest extends Sites {
         assertThat(roster(0, "why 127.0.0.31:5000 http://127.0.0.9:80")).contains("was in the list");
 
         for (String command : List.of("override --enabled false", "drain")) {
-            assertThat(roster(0, command + instance)).doesNotContain("warning");
+            assertThat(roster(0, command + instance))
+                    .containsOnlyOnce("warning")
+                    .contains("no healthy instance left");
             assertThat(site.ports("orders")).isEmpty();
             roster(0, "override --remove" + instance);
             assertThat(site.ports("orders")).containsExactly(80);

@@ -42,7 +42,7 @@ class NamespaceUseTest extends Sites {
                         "shop on 127.0.0.21, service orders",
                         "127.0.0.22, configuration db, server 127.0.0.1:" + ports.get(1),
                         "no response from 127.0.0.1:" + ports.get(2),
-                        "Deleted.")
+                        "Deleted namespace kid.")
                 .doesNotContain("127.0.0.23");
 
         // With a member down, the others still keep a deleted content beyond the limits of the history.

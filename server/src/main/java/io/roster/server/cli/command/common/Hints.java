@@ -30,6 +30,11 @@ public final class Hints {
         }
     }
 
+    /** Sentences, each after a space, about the services that the user may have meant. Empty if this one exists. */
+    public static String ofNewService(Connection server, Invocation invocation, String name) {
+        return new NotFound(server, invocation).hintIfMissing(name).orElse("");
+    }
+
     /** Explains an empty list if its whole namespace is empty for the user. Only operators may list the namespaces. */
     public static void warnOfUnknownNamespace(Connection server, Invocation invocation, String namespace) {
         if (!namespace.isEmpty()

@@ -112,6 +112,11 @@ final class NotFound {
     }
 
     private Optional<String> ofService(String name) {
+        return hintIfMissing(name).map(hint -> missing("Service " + name) + hint);
+    }
+
+    /** Empty if the service exists, or if that is unknown. */
+    Optional<String> hintIfMissing(String name) {
         try {
             var unused = registry()
                     .getService(GetServiceRequest.newBuilder()
@@ -123,7 +128,7 @@ final class NotFound {
             return Optional.empty();
         } catch (StatusRuntimeException failure) {
             return failure.getStatus().getCode() == Status.Code.NOT_FOUND
-                    ? Optional.of(missing("Service " + name) + hint(() -> serviceHint(name)))
+                    ? Optional.of(hint(() -> serviceHint(name)))
                     : Optional.empty();
         }
     }
