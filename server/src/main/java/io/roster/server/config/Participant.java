@@ -9,8 +9,8 @@ import java.util.Set;
  * What a {@link Rollout} remembers of an application. Immutable.
  *
  * @param clients how many it had when the step began; 0 if it had none
- * @param firstRunMs how long the first of its clients that ended in order had run; 0 until then, and with
- *     {@link Role#REQUIRED}
+ * @param firstRunMs how long the first of its clients that ended in order had run without the content; 0 until
+ *     then, and with {@link Role#REQUIRED}
  */
 public record Participant(Application application, Role role, int clients, long firstRunMs, Set<Mark> marks) {
 

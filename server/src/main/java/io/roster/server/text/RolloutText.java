@@ -41,6 +41,8 @@ public enum RolloutText implements Template {
     OPTIONS_NEED_UPGRADE("a rollout can require a start or exclude an application only after all servers are upgraded;"
             + " see roster members"),
     VALID_DEADLINE("longer than each step of {0}"),
+    HOW_TO_EXCLUDE(
+            "if it is a job that has ended normally, start the rollout again and exclude its application or user"),
     HOW_TO_STOP("a client that exits without a graceful shutdown counts as crashed, so close its Roster"
             + " or Nacos client, deregister it or drain it before it stops"),
     UNTESTED_FIRST("{0}; {1}"),

@@ -29,14 +29,14 @@ record GracefulStops(Rollout rollout, Fleet fleet, Participants participants, Fa
         }
     }
 
-    /** A worker in an exit loop differs from a job in that its runs have become much shorter than they were. */
+    /** A worker in an exit loop differs from a job in that it ran for much longer before it got the content. */
     private void judgeRun(Participant participant, Place place, Ending ending) {
         boolean isLone = participant.role() == Role.LONE;
         long runMs = ending.atMs() - place.chosenMs();
         if (isLone && hasEndedWhileStarting(place, ending)) {
             failures.addFailedStart(place, 1);
         } else if (!participant.hasEndedOnce()) {
-            participants.put(participant.withFirstRunMs(ageMs(ending)));
+            participants.put(participant.withFirstRunMs(Math.max(1, ageMs(ending) - runMs)));
         } else if (isLone
                 && place.has(Mark.SUCCESSOR)
                 && runMs < Math.min(Rules.settlingMs(place, rollout), participant.firstRunMs() / 2)) {
@@ -61,7 +61,6 @@ record GracefulStops(Rollout rollout, Fleet fleet, Participants participants, Fa
                 .filter(session -> !session.isResumed())
                 .mapToLong(session -> ending.atMs() - session.sinceMs())
                 .filter(ageMs -> ageMs >= 0)
-                .map(ageMs -> Math.max(1, ageMs))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

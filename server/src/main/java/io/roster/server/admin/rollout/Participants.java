@@ -103,6 +103,10 @@ final class Participants {
                 next = next.with(Mark.STARTED);
             }
         }
+        if (next.role() == Role.LONE && next.lacksStart() && rollout.criteria().requiresStart()) {
+            // The operator is asked to restart it, so its end must not pass for that of a job.
+            next = next.with(Role.REQUIRED);
+        }
         put(next);
     }
 

@@ -89,6 +89,11 @@ final class PlaceAssignment {
                 .toList();
         int share = selection.share(application, step);
         int held = CanarySelection.size(kept.get(application));
+        // During its deployment, an application with a single client has two.
+        boolean isSingle = participant.clients() == 1 && free.size() <= 2 && !participant.mustPass();
+        if (isSingle && isTestedByLarger && !isLastStep) {
+            return List.of();
+        }
         List<ClientGroup> chosen = new ArrayList<>();
         for (int index = 0; index < free.size(); index++) {
             ClientGroup group = free.get(index);

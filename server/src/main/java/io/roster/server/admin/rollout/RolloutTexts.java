@@ -16,7 +16,9 @@ import io.roster.server.text.CommonText;
 import io.roster.server.text.Durations;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -101,6 +103,7 @@ record RolloutTexts(Rollout rollout) {
         int applied = 0;
         int needsRestart = 0;
         int incomplete = 0;
+        Set<Application> passed = new HashSet<>();
         for (Canary canary : canaries) {
             ClientGroup group = fleet.find(canary.place().client());
             if (failures.hasFailed(canary.place().client())) {
@@ -108,6 +111,7 @@ record RolloutTexts(Rollout rollout) {
             }
             if (group != null && canary.hasPassed(stepMs)) {
                 healthy += group.size();
+                passed.add(Application.of(canary.place()));
                 applied += group.count(Delivery.State.APPLIED);
                 needsRestart += group.count(Delivery.State.NEEDS_RESTART);
             } else if (!canary.place().isFree()) {
@@ -123,7 +127,7 @@ record RolloutTexts(Rollout rollout) {
                         : RolloutText.HEALTHY_FOR.of(healthy, fleet.size(), time),
                 unreported == 0 ? Sentence.EMPTY : RolloutText.NOT_REPORTED.of(unreported),
                 query.isEmpty() || Query.hasGuard(query) ? Sentence.EMPTY : RolloutText.QUERY_UNGUARDED.of(),
-                jobs(participants),
+                jobs(participants, passed),
                 failures.stops() == 0 ? Sentence.EMPTY : RolloutText.STOPPED_IN_ORDER.of(failures.stops()),
                 incomplete == 0 ? Sentence.EMPTY : RolloutText.LEFT_EARLY.of(incomplete),
                 silent.isEmpty() ? Sentence.EMPTY : CommonText.NO_ANSWER.of(String.join(", ", silent)),
@@ -175,8 +179,8 @@ record RolloutTexts(Rollout rollout) {
         return untested.isEmpty() ? rest : RolloutText.UNTESTED_FIRST.of(untested, rest);
     }
 
-    private static Sentence jobs(List<Participant> participants) {
-        Sentence ended = names(participants, Participant::hasEndedOnce);
+    private static Sentence jobs(List<Participant> participants, Set<Application> passed) {
+        Sentence ended = names(participants, each -> each.hasEndedOnce() && !passed.contains(each.application()));
         return ended.isEmpty() ? Sentence.EMPTY : RolloutText.TAKEN_FOR_JOBS.of(ended);
     }
 

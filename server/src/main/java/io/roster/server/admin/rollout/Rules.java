@@ -37,9 +37,7 @@ final class Rules {
 
     /** How long a free place is kept for a starting client. A running one may be the next that a deployment stops. */
     static long reservedMs(Rollout rollout) {
-        return rollout.criteria().requiresStart()
-                ? RESTART_MS
-                : Math.min(RESTART_MS, rollout.step().timeMs());
+        return Math.min(RESTART_MS, rollout.step().timeMs());
     }
 
     /** How long an application may have only free places. The clients that could take one may be reconnecting. */

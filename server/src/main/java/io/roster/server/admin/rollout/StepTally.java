@@ -12,6 +12,7 @@ import io.roster.server.config.Place;
 import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Progress;
+import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,9 +49,16 @@ record StepTally(Rollout rollout, Fleet fleet, Participants participants, Failur
         return failures.counted().entrySet().stream()
                 .filter(each ->
                         failures.isFull() || each.getValue().size() * Rules.TOLERATED_OF > chosen.count(each.getKey()))
-                .map(each ->
-                        new RolloutTexts(rollout).tooMany(each.getKey(), chosen.count(each.getKey()), each.getValue()))
+                .map(each -> RolloutTexts.clauses(
+                        new RolloutTexts(rollout).tooMany(each.getKey(), chosen.count(each.getKey()), each.getValue()),
+                        adviceOn(each.getKey())))
                 .findFirst();
+    }
+
+    private Sentence adviceOn(Application failed) {
+        return participants.of(failed).role() == Participant.Role.REQUIRED
+                ? Sentence.EMPTY
+                : RolloutText.HOW_TO_EXCLUDE.of();
     }
 
     /** A place that has been free for too long, in an application that must pass and has no other. */
@@ -78,7 +86,7 @@ record StepTally(Rollout rollout, Fleet fleet, Participants participants, Failur
         return new Awaited(
                 open().filter(each -> !participants.isGuest(each.place()) || (!isAtDeadline && isWorthWaiting(each)))
                         .toList(),
-                rollout.criteria().requiresStart() ? toRestart() : List.of(),
+                rollout.criteria().requiresStart() && rollout.progress().pause() == null ? toRestart() : List.of(),
                 participants.all().stream()
                         .filter(Participant::mustPass)
                         .map(Participant::application)

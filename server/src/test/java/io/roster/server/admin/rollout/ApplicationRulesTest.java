@@ -9,6 +9,7 @@ import io.roster.server.admin.rollout.SimulatedClient.Library;
 import io.roster.server.admin.rollout.SimulatedClient.Reaction;
 import io.roster.server.admin.rollout.SimulatedClient.Supervisor;
 import io.roster.server.config.ContentStore;
+import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerSession.End;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Exclusion;
@@ -220,6 +221,61 @@ class ApplicationRulesTest {
         site.hasOlderMember = false;
 
         site.end(expected);
+    }
+
+    @Test
+    void aJobWhoseLaterRunsAreShorterIsNoExitLoop() {
+        SimulatedClient first = site.launch(REPORT, site.newAddress());
+        start("5%:3s,100%:40s");
+        site.advance(35_000);
+
+        site.stop(first, End.ORDERLY);
+        site.after(2_000, () -> site.schedule(REPORT, 6_000, 8_000));
+
+        site.end(Outcome.Kind.PROMOTED);
+    }
+
+    @Test
+    void aLoneWorkerThatDoesNotReturnFromARequiredRestartRollsItBack() {
+        site.criteria = new Rollout.Criteria("", 0, true);
+        SimulatedClient worker = site.launch(REPORT, site.newAddress());
+        start("100%:20s");
+        site.advance(2_000);
+        worker.state = Delivery.State.NEEDS_RESTART;
+        site.advance(10_000);
+
+        site.stop(worker, End.ORDERLY);
+
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("no client of report has passed");
+    }
+
+    @Test
+    void aRequiredStartMayPrecedeTheStopAndIsNotRequestedInAPause() {
+        site.needsRestart = true;
+        site.criteria = new Rollout.Criteria("", 60_000, true);
+        start("100%:15s");
+        site.update(progress -> progress.withPause(site.change()));
+        site.advance(5_000);
+        assertThat(site.reason).isEmpty();
+        site.update(progress -> progress.withPause(null));
+        site.advance(2_000);
+
+        site.launch(WEB, 1);
+        site.advance(3_000);
+        site.stop(site.clients.get(0), End.ORDERLY);
+
+        site.end(Outcome.Kind.PROMOTED);
+    }
+
+    @Test
+    void aSingleClientAlsoWaitsWhileItIsRedeployed() {
+        site.launch(service("admin", Reaction.WORKS), 1);
+        start(STEPS);
+
+        site.launch(service("admin", Reaction.WORKS), 1);
+        site.advance(8_000);
+
+        assertThat(reached()).containsExactly("web");
     }
 
     private static Kind service(String name, Reaction reaction) {
