@@ -76,7 +76,8 @@ class OlderServerCommandsIT {
         assumeTrue(Files.exists(released), "the released server 0.4 is not built");
         Path file = Files.writeString(folder.resolve("a.yaml"), "a: 1");
         try (RosterProcess server = RosterProcess.startOn(
-                RosterProcess.freePorts(), Map.of(RosterProcess.SERVER_JAR, released.toString()))) {
+                RosterProcess.freePorts(),
+                Map.of(RosterProcess.SERVER_JAR, released.toString(), "ROSTER_STARTUP_GRACE", "0"))) {
             int old = server.port();
             assertThat(run(old, "config apply " + folder + " --rollout=100%:1s", 1))
                     .contains("the server is too old for --rollout");
@@ -93,7 +94,8 @@ class OlderServerCommandsIT {
         assumeTrue(Files.exists(released), "the released server 0.5 is not built");
         Path file = Files.writeString(folder.resolve("a.yaml"), "a: 1");
         try (RosterProcess server = RosterProcess.startOn(
-                RosterProcess.freePorts(), Map.of(RosterProcess.SERVER_JAR, released.toString()))) {
+                RosterProcess.freePorts(),
+                Map.of(RosterProcess.SERVER_JAR, released.toString(), "ROSTER_STARTUP_GRACE", "0"))) {
             for (String line : List.of(
                     "rollout start a.yaml " + file + " --detach --require-start",
                     "config apply " + folder + " --rollout=100%:1s --exclude=app:report",
