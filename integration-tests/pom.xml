@@ -437,7 +437,7 @@ SPDX-License-Identifier: Apache-2.0
         </dependency>
       </dependencies>
     </profile>
-    <!-- Fetches the other registries of `roster-bench peers`, each with its jars in target/peers/<name>. -->
+    <!-- Fetches the Eureka server of `roster-bench eureka`, with its jars in target/peers/eureka. -->
     <profile>
       <id>peers</id>
       <build>
@@ -478,7 +478,6 @@ SPDX-License-Identifier: Apache-2.0
                         <touch unless:set="fetched.@{peer}" file="@{target}/fetched"/>
                       </sequential>
                     </macrodef>
-                    <fetch peer="zookeeper"/>
                     <fetch peer="eureka"/>
                   </target>
                 </configuration>

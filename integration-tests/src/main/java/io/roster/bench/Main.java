@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench;
 
+import com.google.common.collect.Sets;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.peer.EurekaPeer;
 import io.roster.bench.peer.Peer;
+import io.roster.bench.process.JvmTools;
 import io.roster.bench.process.LogLevel;
 import io.roster.bench.result.Figure;
 import io.roster.bench.result.HtmlReport;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -310,14 +313,26 @@ public final class Main implements Callable<Integer> {
 
     /** Each workload gets new servers, so that the heap left by one does not affect the next. */
     private Result run(Workload each, WireProtocol wire) {
-        servers.saveState(each.needsSavedState());
+
         try (ClientLoops loops = new ClientLoops(clientLoops)) {
             MeasuredServer server = servers.server(wire, loops);
             MeasuredServer otherServer = otherServer(each, wire, loops);
             servers.awaitListening();
+            if (otherServer != null) {
+                warnOfDifferentJvms(server, otherServer);
+            }
             return new Comparison(server, otherServer, progress(each.name())).run(each, plan);
         } finally {
             servers.stop();
+        }
+    }
+
+    private static void warnOfDifferentJvms(MeasuredServer one, MeasuredServer other) {
+        Set<String> different =
+                Sets.symmetricDifference(new JvmTools(one.pid()).options(), new JvmTools(other.pid()).options());
+        if (one.pid() != 0 && !different.isEmpty()) {
+            System.err.println(
+                    "warning: only one of the two servers has the JVM options " + String.join(" ", different));
         }
     }
 

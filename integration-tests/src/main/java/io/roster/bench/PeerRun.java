@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** {@code roster-bench peers}: the same work on Roster and on the registries that a user could choose instead. Used by one thread. */
@@ -38,6 +39,9 @@ final class PeerRun {
     /** The server of {@code --target} takes the place of this registry. */
     private static final String NACOS = "nacos";
 
+    /** Scripts for earlier releases may name these. */
+    private static final List<String> FORMER_PEERS = List.of("consul", "zookeeper", "eureka");
+
     /** The grace period for which Roster's client library asks. */
     private static final long GRACE_PERIOD_MS = 5_000;
 
@@ -46,21 +50,22 @@ final class PeerRun {
             paramLabel = "WORK",
             split = ",",
             description = "Compare only this work (peers only): register, fresh-register, query, config-reads,"
-                    + " fanout, idle, kill, startup, outage, durable or cluster. Default: all.")
+                    + " fanout, idle, kill, startup, outage, durable, cluster, streams-1k, streams-10k or"
+                    + " streams-100k. Default: all.")
     private List<String> work = List.of();
 
     @Option(
             names = "--without",
             paramLabel = "PEER",
             split = ",",
-            description = "Leave out these columns (peers only): roster-nacos, nacos, r-nacos, etcd, consul, zookeeper"
-                    + " or eureka. Default: none.")
+            description = "Leave out these columns (peers only): roster-nacos, nacos, nacos-no-delay, r-nacos or"
+                    + " etcd. Default: none.")
     private List<String> without = List.of();
 
     @Option(
             names = "--program",
             paramLabel = "PEER=FILE",
-            description = "The program of nacos (nacos-server.jar), r-nacos, etcd or consul (peers only). Repeatable."
+            description = "The program of nacos (nacos-server.jar), r-nacos or etcd (peers only). Repeatable."
                     + " Default: the one on the PATH.")
     private Map<String, Path> programs = Map.of();
 
@@ -138,12 +143,14 @@ final class PeerRun {
                 new Roster("roster", new NativeProtocol(Security.NONE, GRACE_PERIOD_MS), servers),
                 new Roster("roster-nacos", new NacosProtocol(Security.NONE), servers)));
         all.addAll(Peer.others(programs));
-        List<String> names = all.stream().map(Peer::name).toList();
+        List<String> names = Stream.concat(all.stream().map(Peer::name), FORMER_PEERS.stream())
+                .toList();
         checkKnown("--without", without, names);
         checkKnown("--program", programs.keySet(), names);
         List<Peer> installed = new ArrayList<>();
         for (Peer peer : all) {
-            if (without.contains(peer.name())) {
+            if (without.contains(peer.name())
+                    || (without.contains(NACOS) && peer.name().startsWith(NACOS))) {
                 continue;
             }
             if (isTarget(peer, servers) || peer.missing().isEmpty()) {
@@ -183,11 +190,12 @@ final class PeerRun {
      */
     private List<MeasuredServer> start(List<PeerWork> steps, List<Peer> peers, Servers servers, ClientLoops loops) {
         int nodes = steps.get(0).nodes();
-        servers.saveState(workload(steps.get(0)).needsSavedState());
+
         List<MeasuredServer> started = new ArrayList<>();
         for (Peer peer : peers) {
             if (steps.stream()
                     .noneMatch(step -> workload(step).runsOver(peer.wire())
+                            && step.sizes().isPossibleOver(peer.wire())
                             && peer.substitute(step.workload()).isEmpty())) {
                 continue;
             }
@@ -197,7 +205,12 @@ final class PeerRun {
                 try {
                     members.addAll(peer.launch(nodes));
                     members.forEach(ServerProcess::awaitListening);
-                    started.add(servers.started(peer.name(), peer.wire(), loops, another, members));
+                    started.add(servers.started(
+                            peer.name(),
+                            peer.wire(),
+                            loops,
+                            another,
+                            nodes == 1 ? members : peer.followerFirst(members)));
                 } catch (BenchException failure) {
                     members.forEach(ServerProcess::close);
                     report(steps.get(0).name(), new BenchException(peer.name() + ": " + failure.getMessage(), failure));

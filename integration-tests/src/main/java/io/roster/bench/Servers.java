@@ -30,17 +30,14 @@ import picocli.CommandLine.Option;
 final class Servers {
 
     /**
-     * Settings of every server that the harness starts. The limits are high enough for all workloads. The server stops
-     * without delay and connects only to instances on this machine. Self-preservation is off, since {@code kill} and
-     * {@code freeze} measure how fast subscribers see lost instances. They are environment variables because a server
+     * Settings of every server that the harness starts. The limits are high enough for all workloads. The server
+     * connects only to instances on this machine. Snapshots and protections keep their defaults. They are environment variables because a server
      * ignores those it does not know, so servers of other versions start, too. {@code --server-arg} and the harness's own
      * environment override them.
      */
     private static final Map<String, String> SETTINGS = Map.ofEntries(
-            Map.entry("ROSTER_SHUTDOWN_GRACE", "100"),
             Map.entry("ROSTER_CHECKED_NETWORKS", "127.0.0.0/8"),
             Map.entry("ROSTER_REQUESTS_PER_SECOND", "1000000000"),
-            Map.entry("ROSTER_SELF_PRESERVATION_SHARE", "1"),
             Map.entry("ROSTER_MAX_CONNECTS_PER_SECOND", "1000000"),
             Map.entry("ROSTER_MAX_CONNECTIONS", "1000000"),
             Map.entry("ROSTER_CONNECTIONS_PER_ADDRESS", "1000000"),
@@ -112,16 +109,9 @@ final class Servers {
 
     private final List<ServerProcess> started = new ArrayList<>();
 
-    private boolean savesState;
-
     /** The next servers get these options, too. */
     void addOptions(List<String> options) {
         serverArguments.addAll(0, options);
-    }
-
-    /** Whether the next servers save their state. */
-    void saveState(boolean isSaved) {
-        savesState = isSaved;
     }
 
     /** Whether the harness starts the measured server itself. */
@@ -271,9 +261,7 @@ final class Servers {
         List<String> options = new ArrayList<>(List.of("--bind=127.0.0.1", "--port=" + port));
         options.addAll(arguments);
         Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.put("ROSTER_WARM_START", String.valueOf(savesState));
-        // Without a startup grace, restored instances would end at once.
-        settings.put("ROSTER_STARTUP_GRACE", savesState ? "60000" : "0");
+
         settings.put("ROSTER_DATA_DIR", ServerData.of(port).toString());
         return ServerProcess.launchRoster(jar, jvm, options, settings, port + portOffset);
     }
@@ -303,7 +291,7 @@ final class Servers {
         started.forEach(ServerProcess::end);
         started.forEach(ServerProcess::close);
         started.clear();
-        savesState = false;
+
         ServerData.delete();
     }
 

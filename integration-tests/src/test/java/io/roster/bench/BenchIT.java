@@ -79,6 +79,13 @@ class BenchIT {
     }
 
     @Test
+    void fewSamplesGiveNoP99() throws IOException, InterruptedException {
+        JsonNode server = runOne("fanout", "--rate=20").path("server");
+
+        assertThat(server.fieldNames()).toIterable().contains("P50", "LAST_P50").doesNotContain("P99", "LAST_P99");
+    }
+
+    @Test
     void configurationsAreReadOverTheNacosProtocol() throws IOException, InterruptedException {
         JsonNode server = runOne("config-reads", "--wire=nacos").path("server");
 
@@ -228,8 +235,11 @@ class BenchIT {
         assertThat(rounds(series, "REFUSED")).as("rejected requests").allMatch(count -> count == 0);
         assertThat(rounds(series, "VIOLATIONS")).as("incorrect lists").allMatch(count -> count == 0);
         assertThat(rounds(series, "RATE")).as("rates").allMatch(rate -> rate > 0 && Double.isFinite(rate));
+        // A round with few samples has no p99.
         assertThat(Stream.of("P50", "P90", "P99", "P999", "MAX")
                         .filter(series::has)
+                        .filter(figure -> rounds(series, figure).size()
+                                == rounds(series, "P50").size())
                         .map(figure -> series.path(figure).path("max").asDouble()))
                 .as("percentiles")
                 .isSorted();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.peer;
 
+import com.google.common.collect.Lists;
 import io.roster.bench.process.FreePort;
 import io.roster.bench.process.ServerData;
 import io.roster.bench.process.ServerProcess;
@@ -34,6 +35,17 @@ record EtcdPeer(PeerProgram program) implements Peer {
         return ports.stream().map(port -> launch(port, members)).toList();
     }
 
+    @Override
+    public List<ServerProcess> followerFirst(List<ServerProcess> members) {
+        return members.get(0).meets(hasMetric(members.get(0).address().getPort(), "etcd_server_is_leader 1"))
+                ? Lists.reverse(members)
+                : members;
+    }
+
+    private static ServerProcess.Readiness hasMetric(int port, String line) {
+        return ServerProcess.Readiness.whenPageHas(port, "/metrics", line);
+    }
+
     private ServerProcess launch(int port, String members) {
         return ServerProcess.launchCommand(
                 List.of(
@@ -50,7 +62,7 @@ record EtcdPeer(PeerProgram program) implements Peer {
                 Map.of(),
                 port,
                 program.path(),
-                Socket::isConnected);
+                members.contains(",") ? hasMetric(port, "etcd_server_has_leader 1") : Socket::isConnected);
     }
 
     private static String url(int port) {

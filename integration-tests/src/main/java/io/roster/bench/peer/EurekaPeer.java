@@ -17,13 +17,6 @@ public final class EurekaPeer implements Peer {
 
     private static final PeerJars JARS = new PeerJars("eureka");
 
-    /** The intervals are the defaults of Eureka's client and server. */
-    private static final Map<String, String> SUBSTITUTES = Map.of(
-            "query", "from a cache that is up to 30 s old",
-            "fanout", "clients poll every 30 s",
-            "idle", "clients poll",
-            "kill", "after a lease of 90 s");
-
     @Override
     public WireProtocol wire() {
         return new EurekaProtocol();
@@ -32,11 +25,6 @@ public final class EurekaPeer implements Peer {
     @Override
     public String missing() {
         return JARS.missing();
-    }
-
-    @Override
-    public String substitute(String workload) {
-        return SUBSTITUTES.getOrDefault(workload, "");
     }
 
     @Override

@@ -17,8 +17,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Servers of Nacos 2.x or 3.x with their embedded database and the heap of their start script, without the console. */
-record NacosPeer(PeerProgram program) implements Peer {
+/**
+ * Servers of Nacos 2.x or 3.x with their embedded database and the heap of their start script, without the console.
+ *
+ * @param hasPushDelay whether they collect changes for 500 ms before a push, as they do by default
+ */
+record NacosPeer(PeerProgram program, boolean hasPushDelay) implements Peer {
 
     /** Nacos needs it even without authentication. */
     private static final String SECRET =
@@ -32,6 +36,16 @@ record NacosPeer(PeerProgram program) implements Peer {
     @Override
     public String missing() {
         return program.missing();
+    }
+
+    @Override
+    public String name() {
+        return hasPushDelay ? "nacos" : "nacos-no-delay";
+    }
+
+    @Override
+    public String substitute(String workload) {
+        return hasPushDelay || workload.equals("fanout") ? "" : PeerTable.NOT_MEASURED;
     }
 
     @Override
@@ -49,6 +63,9 @@ record NacosPeer(PeerProgram program) implements Peer {
         Path home = ServerData.of(port);
         List<String> command = new ArrayList<>(List.of(ServerProcess.java()));
         command.addAll(mode);
+        if (!hasPushDelay) {
+            command.add("-Dnacos.naming.push.pushTaskDelay=0");
+        }
         command.addAll(List.of(
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",

@@ -17,13 +17,12 @@ public interface Peer {
      * @param programs the files of programs by the names of their registries; the others are looked for on the PATH
      */
     static List<Peer> others(Map<String, Path> programs) {
+        PeerProgram nacos = new PeerProgram("nacos", "nacos-server.jar", programs);
         return List.of(
-                new NacosPeer(new PeerProgram("nacos", "nacos-server.jar", programs)),
+                new NacosPeer(nacos, true),
+                new NacosPeer(nacos, false),
                 new RnacosPeer(new PeerProgram("r-nacos", "rnacos", programs)),
-                new EtcdPeer(new PeerProgram("etcd", "etcd", programs)),
-                new ConsulPeer(new PeerProgram("consul", "consul", programs)),
-                new ZookeeperPeer(),
-                new EurekaPeer());
+                new EtcdPeer(new PeerProgram("etcd", "etcd", programs)));
     }
 
     /** The name of its column. */
@@ -44,6 +43,11 @@ public interface Peer {
      * @param nodes how many form a cluster; 1 unless the registry offers durable work
      */
     List<ServerProcess> launch(int nodes);
+
+    /** Sorts the servers of a cluster, which all listen, so that a follower is first. That one is measured. */
+    default List<ServerProcess> followerFirst(List<ServerProcess> members) {
+        return members;
+    }
 
     /** What happens instead if the registry does not do the work of a workload, or an empty text if it does. */
     default String substitute(String workload) {

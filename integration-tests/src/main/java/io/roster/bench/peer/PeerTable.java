@@ -15,7 +15,7 @@ import java.util.Map;
 /** The comparison as a Markdown table: a column for each registry and a row for each figure. Used by one thread. */
 public final class PeerTable {
 
-    private static final String NOT_MEASURED = "-";
+    static final String NOT_MEASURED = "-";
 
     private final List<String> registries;
     private final Map<String, List<String>> rows = new LinkedHashMap<>();

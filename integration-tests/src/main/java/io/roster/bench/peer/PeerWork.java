@@ -22,6 +22,10 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     private static final double US_TO_S = 1e-6;
     private static final double B_TO_KIB = 1 / 1024.0;
     private static final double PERCENT = 100;
+    private static final int CHANGES_PER_SECOND = 200;
+
+    /** Further streams share connections, which stay within a common open file limit. */
+    private static final int MAX_CONNECTIONS = 10_000;
 
     /** All work, in the order of the table. */
     public static List<PeerWork> all() {
@@ -43,7 +47,10 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 writes(3, "config-publishes", "configurations", 64),
                 writes(3, "durable", "persistent instances", 1),
                 writes(3, "durable", "persistent instances", 64),
-                durableFailover());
+                durableFailover(),
+                streams(1_000),
+                streams(10_000),
+                streams(100_000));
     }
 
     /** Work for a server of its own. */
@@ -67,6 +74,23 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 "durable-failover",
                 Plan.of(1, 1, 1, 1, 0, 3, 1),
                 List.of(new PeerFigure("no writes after a kill of the leader, ms", Figure.TIME, 1)));
+    }
+
+    /** Each stream subscribes to one service, which has five instances and ten subscribers. */
+    private static PeerWork streams(int count) {
+        return new PeerWork(
+                "streams-" + count / 1_000 + "k",
+                1,
+                "churn",
+                Plan.of(100, count / 10, 5, 10, 4, 3, 5)
+                        .withStreams(count, Math.max(1, count / MAX_CONNECTIONS), CHANGES_PER_SECOND),
+                List.of(
+                        new PeerFigure("push latency p50, ms", Figure.P50, US_TO_MS),
+                        new PeerFigure("push latency p99, ms", Figure.P99, US_TO_MS),
+                        new PeerFigure("server CPU, % of a core", Figure.SERVER_CPU, PERCENT),
+                        new PeerFigure("server RSS, MiB", Figure.RSS, 1),
+                        new PeerFigure("live heap, MiB", Figure.HEAP, 1),
+                        new PeerFigure("incorrect lists", Figure.VIOLATIONS, 1)));
     }
 
     private static PeerWork freshRegister() {
@@ -119,7 +143,6 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 Plan.of(1, 1, 100, 1_000, 2, 5, 1),
                 List.of(
                         new PeerFigure("until the last subscriber has a change, p50, ms", Figure.LAST_P50, US_TO_MS),
-                        new PeerFigure("the same, p99, ms", Figure.LAST_P99, US_TO_MS),
                         new PeerFigure("server CPU for each subscriber, us", Figure.SERVER_CPU_PER_OPERATION, 1)));
     }
 

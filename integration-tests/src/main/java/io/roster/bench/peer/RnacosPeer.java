@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.peer;
 
+import com.google.common.collect.Lists;
 import io.roster.bench.process.FreePort;
 import io.roster.bench.process.ServerData;
 import io.roster.bench.process.ServerProcess;
@@ -46,6 +47,12 @@ record RnacosPeer(PeerProgram program) implements Peer {
             servers.add(launch(port, ports));
         }
         return servers;
+    }
+
+    /** The server that has formed the cluster leads it. */
+    @Override
+    public List<ServerProcess> followerFirst(List<ServerProcess> members) {
+        return Lists.reverse(members);
     }
 
     private ServerProcess launch(int port, List<Integer> members) {

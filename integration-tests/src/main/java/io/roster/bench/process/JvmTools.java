@@ -9,9 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads the heap figures of a process that the harness started, with the tools of the JDK. There are no figures without
@@ -53,6 +57,15 @@ public final class JvmTools {
         List<String> values = List.of(lines.get(1).trim().split("\\s+", -1));
         int at = names.indexOf("GCT");
         return at < 0 ? OptionalDouble.empty() : OptionalDouble.of(Double.parseDouble(values.get(at)));
+    }
+
+    /** The options that tune the JVM, without the path of a CDS archive. */
+    public Set<String> options() {
+        return ProcessHandle.of(pid).flatMap(process -> process.info().arguments()).stream()
+                .flatMap(Stream::of)
+                .filter(each -> each.startsWith("-X") && !each.startsWith("-Xlog"))
+                .map(each -> each.replaceFirst("(SharedArchiveFile)=.*", "$1"))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private List<String> run(String tool, String... arguments) {

@@ -168,8 +168,13 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Whether the process accepts connections now. */
     public boolean isListening() {
+        return meets(readiness);
+    }
+
+    /** Whether the process accepts a connection now, and passes a test. */
+    public boolean meets(Readiness test) {
         try (Socket probe = new Socket(address.getAddress(), address.getPort())) {
-            return readiness.of(probe);
+            return test.of(probe);
         } catch (IOException refused) {
             return false;
         }

@@ -32,7 +32,7 @@ public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress, Cons
     public List<Series> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
         int warmup = plan.warmup(workload.warmup(plan));
         int rounds = plan.rounds(workload.rounds());
-        if (workload.isExclusive()) {
+        if (workload.isExclusive() || plan.hasManyStreams()) {
             return servers.stream()
                     .map(server -> inTurns(workload, plan, List.of(server), warmup, rounds)
                             .get(0))
@@ -55,7 +55,7 @@ public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress, Cons
                         plan.measuresHeap(),
                         progress));
             }
-            SeriesRun.warmUp(runs, warmup);
+            SeriesRun.warmUp(runs, warmup, plan.warmsUntilSteady());
             List<SeriesRun> order = new ArrayList<>(runs);
             for (int i = 0; i < rounds; i++) {
                 order.forEach(SeriesRun::round);

@@ -89,9 +89,9 @@ final class FanoutTrial implements Trial {
         return measurement
                 .round(stats)
                 .with(Figure.ANSWER_P50, answers.getValueAtPercentile(50) / NS_PER_US)
-                .with(Figure.ANSWER_P99, answers.getValueAtPercentile(99) / NS_PER_US)
+                .withP99(Figure.ANSWER_P99, answers)
                 .with(Figure.LAST_P50, last.getValueAtPercentile(50) / NS_PER_US)
-                .with(Figure.LAST_P99, last.getValueAtPercentile(99) / NS_PER_US)
+                .withP99(Figure.LAST_P99, last)
                 .with(Figure.LAST_MAX, last.getMaxValue() / NS_PER_US);
     }
 

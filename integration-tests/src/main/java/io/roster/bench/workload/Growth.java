@@ -73,7 +73,7 @@ public final class Growth {
                 runs.add(new SeriesRun(server, shape.trial(server, plan), plan.measuresHeap(), progress));
                 parameters.add(shape.withSizesIn(plan.used()));
             }
-            SeriesRun.warmUp(runs, warmup);
+            SeriesRun.warmUp(runs, warmup, false);
             for (int i = 0; i < rounds; i++) {
                 runs.forEach(SeriesRun::round);
             }

@@ -33,11 +33,6 @@ final class OutageWorkload implements Workload {
     }
 
     @Override
-    public boolean needsSavedState() {
-        return true;
-    }
-
-    @Override
     public boolean hasCeiling() {
         return false;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.WireProtocol;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,6 +14,8 @@ import picocli.CommandLine.Option;
  * workload has read, so that the report can list them. Used by one thread.
  */
 public final class Plan {
+
+    private static final int MANY_STREAMS = 1_000;
 
     private final Map<String, String> used = new LinkedHashMap<>();
 
@@ -88,6 +91,8 @@ public final class Plan {
     @Option(names = "--seed", paramLabel = "NUMBER", description = "Seed of the random numbers. Default: 1.")
     private long seed = 1;
 
+    private boolean warmsUntilSteady;
+
     /** A plan with these numbers. */
     public static Plan of(
             int clients, int services, int instances, int subscribers, int warmup, int rounds, double seconds) {
@@ -109,18 +114,43 @@ public final class Plan {
         return plan;
     }
 
+    /** This plan with so many subscribing streams, and a fixed rate of changes. */
+    public Plan withStreams(int count, int perConnection, int changesPerSecond) {
+        Plan plan = orElse(this);
+        plan.streams = count;
+        plan.share = perConnection;
+        plan.rate = changesPerSecond;
+        return plan;
+    }
+
+    /** Only native streams can share a connection. */
+    public boolean isPossibleOver(WireProtocol wire) {
+        return share == null || share == 1 || wire instanceof NativeProtocol;
+    }
+
+    /** Whether the idle streams of one server would disturb the rounds of another, or exceed the open file limit. */
+    boolean hasManyStreams() {
+        return streams != null && streams >= MANY_STREAMS;
+    }
+
+    /** Whether the rounds of the warm-up are only a minimum. */
+    boolean warmsUntilSteady() {
+        return warmsUntilSteady;
+    }
+
     /** This plan with the values of another one where the command line gives none. */
     public Plan orElse(Plan defaults) {
         Plan plan = new Plan();
         plan.clients = clients == null ? defaults.clients : clients;
-        plan.share = share;
-        plan.streams = streams;
+        plan.share = share == null ? defaults.share : share;
+        plan.streams = streams == null ? defaults.streams : streams;
         plan.background = background;
         plan.depth = depth == null ? defaults.depth : depth;
         plan.services = services == null ? defaults.services : services;
         plan.instances = instances == null ? defaults.instances : instances;
         plan.subscribers = subscribers == null ? defaults.subscribers : subscribers;
-        plan.rate = rate;
+        plan.rate = rate == null ? defaults.rate : rate;
+        plan.warmsUntilSteady = warmup == null && plan.rate == null;
         plan.rounds = rounds == null ? defaults.rounds : rounds;
         plan.warmup = warmup == null ? defaults.warmup : warmup;
         plan.seconds = seconds == null ? defaults.seconds : seconds;

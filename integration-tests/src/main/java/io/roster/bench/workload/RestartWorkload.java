@@ -130,11 +130,6 @@ record RestartWorkload(Data data) implements Workload {
     }
 
     @Override
-    public boolean needsSavedState() {
-        return data == Data.SAVED;
-    }
-
-    @Override
     public boolean hasCeiling() {
         return false;
     }

@@ -16,11 +16,13 @@ import java.util.function.BiConsumer;
 final class SeriesRun implements AutoCloseable {
 
     private static final double MIB = 1 << 20;
+    private static final int MAX_WARMUP = 60;
 
     private final MeasuredServer server;
     private final Trial trial;
     private final BiConsumer<MeasuredServer, Round> progress;
     private final List<Round> rounds = new ArrayList<>();
+    private final RateTrend trend = new RateTrend();
     private final JvmTools tools;
     private final boolean measuresHeap;
     private double collectedBefore;
@@ -44,14 +46,30 @@ final class SeriesRun implements AutoCloseable {
      * Runs rounds that are not part of the result. The servers take turns: the clients are slow at first, too, and would
      * otherwise leave the first server less warm than the others.
      */
-    static void warmUp(List<SeriesRun> runs, int count) {
+    static void warmUp(List<SeriesRun> runs, int count, boolean untilSteady) {
         for (int i = 0; i < count; i++) {
-            runs.forEach(run -> run.progress.accept(run.server, run.trial.run()));
+            runs.forEach(SeriesRun::warmUpOnce);
+        }
+        List<SeriesRun> rising = new ArrayList<>(untilSteady ? runs : List.of());
+        for (int i = count; !rising.isEmpty(); i++) {
+            rising.removeIf(run -> run.trend.isSteady());
+            if (i >= MAX_WARMUP) {
+                rising.forEach(
+                        run -> System.err.println("warning: the rate of " + run.server.name() + " is still rising"));
+                break;
+            }
+            rising.forEach(SeriesRun::warmUpOnce);
         }
         for (SeriesRun run : runs) {
             run.collectedBefore =
                     run.server.isLaunched() ? run.tools.collectionSeconds().orElse(0) : 0;
         }
+    }
+
+    private void warmUpOnce() {
+        Round round = trial.run();
+        trend.add(round.figures().get(Figure.RATE));
+        progress.accept(server, round);
     }
 
     void round() {

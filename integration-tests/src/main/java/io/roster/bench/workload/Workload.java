@@ -33,11 +33,6 @@ public interface Workload {
         return false;
     }
 
-    /** Whether the servers must save their state. */
-    default boolean needsSavedState() {
-        return false;
-    }
-
     /** Whether the workload needs pushes. */
     default boolean hasPushes() {
         return false;
