@@ -10,17 +10,25 @@ const EXAMPLE = `sum by (instance) (rate(http_server_requests_seconds_count{inst
   / sum by (instance) (rate(http_server_requests_seconds_count{instance=~"$instances"}[4m])) > 0.05
   or absent(rate(http_server_requests_seconds_count{instance=~"$instances"}[4m]))`;
 
-/** Only the response to a start has its warnings, and the form closes then. */
+/**
+ * Only the response to a start has its warnings, and the form closes then.
+ * @type {{ revision?: string }}
+ */
 let lastStarted = {};
 
-/** The warnings about a rollout, if this page has started it. */
+/**
+ * The warnings about a rollout, if this page has started it.
+ * @param {{ revision?: string }} rollout
+ */
 export const warningsOfStart = ({ revision }) => (revision === lastStarted.revision ? lastStarted : {});
 
+/** @param {string} typed */
 function exclusion(typed) {
-  const [, kind = 'client', name] = typed.match(/^(?:(app|user):)?(.*)/);
+  const [, kind = 'client', name] = typed.match(/^(?:(app|user):)?(.*)/) ?? [];
   return { [kind]: name };
 }
 
+/** @param {{ target: { form: { elements: { failIf: HTMLTextAreaElement } } } }} click */
 function insertExample({ target }) {
   target.form.elements.failIf.value = EXAMPLE;
 }

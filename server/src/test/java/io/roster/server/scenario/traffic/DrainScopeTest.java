@@ -96,7 +96,10 @@ class DrainScopeTest {
         assertThat(drained()).isEmpty();
 
         String drain = run("admin", "drain --force " + options);
-        assertThat(drain).contains(line).doesNotContain("Already", "warning").endsWith("exit 0");
+        assertThat(drain).contains(line).doesNotContain("Already").endsWith("exit 0");
+        assertThat(drain.lines().filter(each -> each.contains("warning")))
+                .isNotEmpty()
+                .allMatch(each -> each.contains("has no healthy instance left"));
         assertThat(drained()).isEqualTo(selected);
 
         assertThat(run("admin", "drain --force " + options.replaceAll(" -.*", "")))
@@ -112,7 +115,7 @@ class DrainScopeTest {
     void theListSaysWhereADrainIsAndAWideUndrainEndsItEverywhere() {
         assertThat(run("admin", "-n test --json drain --zone x --force"))
                 .contains("\"scope\":{\"namespace\":\"test\"}")
-                .hasLineCount(2);
+                .matches("\\{.*}\\R(roster: warning: .*\\R){2}exit 0");
         run("admin", "drain --zone x -n prod -g PAY --force");
 
         assertThat(run("admin", "undrain")).containsPattern("--zone x +3 +prod/PAY,test/DEFAULT_GROUP,test/PAY");
