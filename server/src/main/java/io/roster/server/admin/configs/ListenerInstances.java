@@ -55,12 +55,6 @@ public record ListenerInstances(
                 : Text.address(own.get(0).getIp(), own.get(0).getPort());
     }
 
-    /** The name of the listener's process, such as {@code orders at 10.0.0.7:8080}. */
-    public String name(ListenerIdentity listener) {
-        String application = application(listener);
-        return application.isEmpty() ? address(listener) : application + " at " + address(listener);
-    }
-
     ListenerName message(ListenerIdentity listener) {
         return ListenerName.newBuilder()
                 .setApp(application(listener))

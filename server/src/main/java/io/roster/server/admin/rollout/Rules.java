@@ -45,7 +45,7 @@ final class Rules {
         return Math.max(RESTART_MS + RETURN_MS, rollout.step().timeMs());
     }
 
-    /** How long a client must be healthy until its start has succeeded. Without an instance, nothing marks its end. */
+    /** How long a client must be healthy until its start has succeeded. One without an instance needs longer. */
     static long provenStartMs(Place place, Rollout rollout) {
         return Math.min(
                 place.services().isEmpty() ? RETURN_MS : MOMENT_MS,

@@ -3,16 +3,14 @@
 package io.roster.server.scenario.rollout;
 
 import static io.roster.server.fixture.server.Site.eventually;
+import static io.roster.server.scenario.rollout.RolloutRequests.problems;
+import static io.roster.server.scenario.rollout.RolloutRequests.rollOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.v1.EndRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
-import io.roster.proto.v1.ListProblemsRequest;
-import io.roster.proto.v1.ListProblemsResponse;
 import io.roster.proto.v1.OutdatedClient;
 import io.roster.proto.v1.OutdatedClient.Cause;
-import io.roster.proto.v1.OverviewGrpc;
-import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.ReportingWatch;
 import io.roster.server.fixture.server.ShiftedClocks;
@@ -167,19 +165,5 @@ class OutdatedClientsTest extends Sites {
         return site.configs().getRollout(request).getOutdatedClients().getClientsList().stream()
                 .map(OutdatedClient::getCause)
                 .toList();
-    }
-
-    private static void rollOut(Site site, String content) {
-        site.configs()
-                .startRollout(StartRolloutRequest.newBuilder()
-                        .setPublish(Site.publication("a", content))
-                        .setSteps("100%:1h")
-                        .build());
-    }
-
-    private static ListProblemsResponse problems(Site site, String namespace) {
-        return OverviewGrpc.newBlockingStub(site.operator().getChannel())
-                .listProblems(
-                        ListProblemsRequest.newBuilder().setNamespace(namespace).build());
     }
 }

@@ -3,13 +3,11 @@
 package io.roster.server.scenario.rollout;
 
 import static io.roster.server.fixture.server.Site.eventually;
+import static io.roster.server.scenario.rollout.RolloutRequests.problems;
+import static io.roster.server.scenario.rollout.RolloutRequests.rollOut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
-import io.roster.proto.v1.ListProblemsRequest;
-import io.roster.proto.v1.ListProblemsResponse;
-import io.roster.proto.v1.OverviewGrpc;
-import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.fixture.client.ProxiedProgram;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
@@ -111,19 +109,5 @@ class RecentRollbacksTest extends Sites {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-    }
-
-    private static void rollOut(Site site, String content) {
-        site.configs()
-                .startRollout(StartRolloutRequest.newBuilder()
-                        .setPublish(Site.publication("a", content))
-                        .setSteps("100%:1h")
-                        .build());
-    }
-
-    private static ListProblemsResponse problems(Site site, String namespace) {
-        return OverviewGrpc.newBlockingStub(site.operator().getChannel())
-                .listProblems(
-                        ListProblemsRequest.newBuilder().setNamespace(namespace).build());
     }
 }

@@ -42,12 +42,15 @@ public final class ListenerText {
                         : Text.address(listener.getAddress(), listener.getPort()));
     }
 
+    /** The name of a process: its application, if that is known, and its address. */
+    static String process(String app, String address) {
+        return app.isEmpty() ? address : app + " at " + address;
+    }
+
     /** Such as {@code orders at 10.0.0.7:8080 and 2 more}. */
     static String names(List<ListenerName> names, int total) {
         return names.stream()
-                        .map(each -> each.getApp().isEmpty()
-                                ? each.getAddress()
-                                : each.getApp() + " at " + each.getAddress())
+                        .map(each -> process(each.getApp(), each.getAddress()))
                         .collect(Collectors.joining(", "))
                 + (total > names.size() ? " and " + (total - names.size()) + " more" : "");
     }

@@ -32,8 +32,7 @@ public final class OutdatedText {
     }
 
     private static String problem(OutdatedClient client) {
-        String process =
-                client.getApp().isEmpty() ? client.getAddress() : client.getApp() + " at " + client.getAddress();
+        String process = ListenerText.process(client.getApp(), client.getAddress());
         String config = DeliveryText.name(client.getConfig());
         return switch (client.getCause()) {
             case CAUSE_NEEDS_RESTART ->
