@@ -167,6 +167,8 @@ class ApplicationRolloutIT {
                 .orElseThrow();
         CanaryProcess next = web.prepareAt(named.ip());
         named.stop();
+        // While the stop is still in doubt, a starting client gets the stable version.
+        web.awaitStatus(status -> status.getReason().contains("has stopped"));
         return next;
     }
 
