@@ -45,7 +45,7 @@ record NacosPeer(PeerProgram program, boolean hasPushDelay) implements Peer {
 
     @Override
     public String substitute(String workload) {
-        return hasPushDelay || workload.equals("fanout") ? "" : PeerTable.NOT_MEASURED;
+        return hasPushDelay || List.of("fanout", "churn").contains(workload) ? "" : PeerTable.NOT_MEASURED;
     }
 
     @Override

@@ -39,14 +39,15 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 kill(),
                 startup(),
                 outage(),
-                writes(1, "durable", "persistent instances", 1),
+                // Single writes alone would take many minutes to warm a JVM, so the concurrent ones come first.
+                writes(1, "config-publishes", "configurations", 64),
                 writes(1, "durable", "persistent instances", 64),
                 writes(1, "config-publishes", "configurations", 1),
-                writes(1, "config-publishes", "configurations", 64),
-                writes(3, "config-publishes", "configurations", 1),
+                writes(1, "durable", "persistent instances", 1),
                 writes(3, "config-publishes", "configurations", 64),
-                writes(3, "durable", "persistent instances", 1),
                 writes(3, "durable", "persistent instances", 64),
+                writes(3, "config-publishes", "configurations", 1),
+                writes(3, "durable", "persistent instances", 1),
                 durableFailover(),
                 streams(1_000),
                 streams(10_000),
@@ -59,11 +60,12 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     }
 
     private static PeerWork writes(int nodes, String workload, String what, int clients) {
+        boolean isFirst = workload.equals("config-publishes") && clients > 1;
         return new PeerWork(
                 nodes == 1 ? "durable" : "cluster",
                 nodes,
                 workload,
-                Plan.of(clients, 1, 1, 1, nodes == 1 ? 5 : 12, 3, 1).oneAtATime(),
+                Plan.of(clients, 1, 1, 1, isFirst ? 10 + 10 * nodes : 10, 5, 1).oneAtATime(),
                 List.of(new PeerFigure(what + ", " + clients + " at a time, 1/s", Figure.RATE, 1)));
     }
 
@@ -140,7 +142,7 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     private static PeerWork fanout() {
         return new PeerWork(
                 "fanout",
-                Plan.of(1, 1, 100, 1_000, 2, 5, 1),
+                Plan.of(1, 1, 100, 1_000, 15, 5, 1),
                 List.of(
                         new PeerFigure("until the last subscriber has a change, p50, ms", Figure.LAST_P50, US_TO_MS),
                         new PeerFigure("server CPU for each subscriber, us", Figure.SERVER_CPU_PER_OPERATION, 1)));
