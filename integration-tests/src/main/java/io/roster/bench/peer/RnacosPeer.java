@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Servers of r-nacos with their default settings, without the console. */
+/** Servers of r-nacos with their default settings, without the console and stored metadata. */
 record RnacosPeer(PeerProgram program) implements Peer {
 
     @Override
@@ -34,7 +34,12 @@ record RnacosPeer(PeerProgram program) implements Peer {
 
     @Override
     public String substitute(String workload) {
-        return workload.equals("durable") ? "not over gRPC" : "";
+        return switch (workload) {
+            case "durable" -> "not over gRPC";
+            // After a restart, version 0.8.8 keeps reporting the configurations as changed, so the work never ends.
+            case "outage" -> PeerTable.NOT_MEASURED;
+            default -> "";
+        };
     }
 
     @Override
@@ -60,13 +65,24 @@ record RnacosPeer(PeerProgram program) implements Peer {
         return ServerProcess.launchCommand(
                 List.of(program.path().toString()),
                 Map.of(
-                        "RNACOS_SDK_HOST", "127.0.0.1",
-                        "RNACOS_HTTP_PORT", Integer.toString(port),
-                        "RNACOS_HTTP_CONSOLE_PORT", "0",
-                        "RNACOS_DATA_DIR", ServerData.of(port).toString(),
-                        "RNACOS_RAFT_NODE_ID", Integer.toString(1 + position),
-                        "RNACOS_RAFT_NODE_ADDR", grpcAddress(port),
-                        "RNACOS_RAFT_JOIN_ADDR", position == 0 ? "" : grpcAddress(members.get(0))),
+                        "RNACOS_SDK_HOST",
+                        "127.0.0.1",
+                        "RNACOS_HTTP_PORT",
+                        Integer.toString(port),
+                        "RNACOS_HTTP_CONSOLE_PORT",
+                        "0",
+                        // Otherwise it stores the first metadata of an instance, and ignores that of later
+                        // registrations.
+                        "RNACOS_NAMING_INSTANCE_METADATA_PERSISTENCE_ENABLE",
+                        "false",
+                        "RNACOS_DATA_DIR",
+                        ServerData.of(port).toString(),
+                        "RNACOS_RAFT_NODE_ID",
+                        Integer.toString(1 + position),
+                        "RNACOS_RAFT_NODE_ADDR",
+                        grpcAddress(port),
+                        "RNACOS_RAFT_JOIN_ADDR",
+                        position == 0 ? "" : grpcAddress(members.get(0))),
                 port + WireProtocol.GRPC_OFFSET,
                 program.path(),
                 members.size() == 1
