@@ -23,7 +23,9 @@ import java.util.stream.IntStream;
 record Preload(ClientGroup group, int services, int instancesEach, IntFunction<String> names) {
 
     private static final int DEPTH = 16;
-    private static final int ATTEMPTS = 30;
+
+    /** One in each second. Self-preservation keeps the instances of lost clients for a minute. */
+    private static final int ATTEMPTS = 150;
 
     Preload(ClientGroup group, int services, int instancesEach) {
         this(group, services, instancesEach, Names::service);
