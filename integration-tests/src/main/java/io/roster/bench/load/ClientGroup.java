@@ -176,6 +176,20 @@ public final class ClientGroup implements AutoCloseable {
         check(what, false);
     }
 
+    /**
+     * Waits while the clients stay connected.
+     *
+     * @throws BenchException if a client has failed by the end of that time
+     */
+    public void stayIdle(double seconds) {
+        try {
+            TimeUnit.MILLISECONDS.sleep((long) (seconds * 1_000));
+        } catch (InterruptedException interruption) {
+            throw interrupted(interruption);
+        }
+        check("the end of the round", false);
+    }
+
     private void check(String what, boolean isLate) {
         String problem = failure.get();
         if (problem != null) {

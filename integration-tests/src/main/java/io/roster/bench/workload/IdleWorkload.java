@@ -16,7 +16,6 @@ import io.roster.bench.wire.Lifetime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the cost of open streams. Each stream has registered one instance and subscribed to one service. With
@@ -92,7 +91,7 @@ final class IdleWorkload implements Workload {
                 }
                 group.runOpenLoop(clients, sequences, rate, stats);
             } else {
-                sleep();
+                group.stayIdle(seconds);
             }
             measurement.stop();
             Round round = measurement.round(stats).with(Figure.TIME, connectMs);
@@ -105,14 +104,6 @@ final class IdleWorkload implements Workload {
                     ? round
                     : round.with(Figure.HEAP_PER_STREAM, (heap - heapBefore) / clients.size())
                             .with(Figure.HEAP, heap / MIB);
-        }
-
-        private void sleep() {
-            try {
-                TimeUnit.MILLISECONDS.sleep((long) (seconds * 1_000));
-            } catch (InterruptedException interruption) {
-                Thread.currentThread().interrupt();
-            }
         }
 
         @Override
