@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
-"""Draws benchmarks.svg from the comparison table in BENCHMARKS.md, so that the two cannot disagree."""
+"""Draws benchmarks.svg and streams.svg from the tables in BENCHMARKS.md, so that they cannot disagree."""
 
 import math
 import re
@@ -27,12 +27,28 @@ ROWS = {
 # Roster's column, the column of the other registry, the legend and the color.
 SERIES = [
     ("roster-nacos", "nacos", "against Nacos, both over the Nacos protocol", "#0b6bcb"),
+    ("roster-nacos", "r-nacos", "against r-nacos, both over the Nacos protocol", "#7a3fb0"),
     ("roster", "etcd", "against etcd, each over its own protocol", "#c2570c"),
 ]
 
+# The chart of many streams has a panel for each figure, a group for each size, and a bar for each column.
+STREAM_FIGURES = ["push latency p99, ms", "server CPU, % of a core", "server RSS, MiB"]
+STREAM_SIZES = {"streams-1k": "1,000 streams", "streams-10k": "10,000 streams", "streams-100k": "100,000 streams"}
+STREAM_COLUMNS = [
+    ("roster", "Roster", "#13795b"),
+    ("roster-nacos", "Roster, Nacos protocol", "#13795b"),
+    ("nacos", "Nacos", "#0b6bcb"),
+    ("nacos-no-delay", "Nacos, no push delay", "#0b6bcb"),
+    ("r-nacos", "r-nacos", "#7a3fb0"),
+]
+PANEL_LEFT = 190
+PANEL_WIDTH = 222
+LONGEST_BAR = 165
+LINE_HEIGHT = 18
+
 WIDTH = 860
-TOP = 76
-ROW_HEIGHT = 34
+TOP = 94
+ROW_HEIGHT = 48
 BAR_HEIGHT = 12
 EQUAL_X = 500
 PIXELS_PER_DECADE = 180
@@ -40,10 +56,12 @@ PIXELS_PER_DECADE = 180
 
 def read_table() -> dict[str, dict[str, str]]:
     """Returns the cells by row and column."""
-    lines = (HERE / "BENCHMARKS.md").read_text(encoding="utf-8").splitlines()
-    rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in lines if line.startswith("|")]
-    header = next(row for row in rows if "roster-nacos" in row)
-    return {row[0]: dict(zip(header, row, strict=True)) for row in rows if row[0] in ROWS}
+    table: dict[str, dict[str, str]] = {}
+    for block in (HERE / "BENCHMARKS.md").read_text(encoding="utf-8").split("\n\n"):
+        if block.startswith("|  | roster |"):
+            header, _, *rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in block.splitlines()]
+            table |= {row[0]: dict(zip(header, row, strict=True)) for row in rows}
+    return table
 
 
 def median(cell: str) -> float | None:
@@ -68,13 +86,17 @@ def bar(advantage: float, y: int, color: str) -> list[str]:
     ]
 
 
-def draw(table: dict[str, dict[str, str]]) -> list[str]:
-    bottom = TOP + ROW_HEIGHT * len(ROWS)
-    parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {bottom + 30}" font-family="sans-serif"',
-        f' font-size="13"><rect width="{WIDTH}" height="{bottom + 30}" fill="#fff"/>',
-        text(12, 22, "start", "How many times better Roster is (logarithmic scale; bars to the left mean worse)"),
+def document(height: int, parts: list[str]) -> str:
+    start = [
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" font-family="sans-serif"',
+        f' font-size="13"><rect width="{WIDTH}" height="{height}" fill="#fff"/>',
     ]
+    return "\n".join([*start, *parts, "</svg>", ""])
+
+
+def draw_comparison(table: dict[str, dict[str, str]]) -> str:
+    bottom = TOP + ROW_HEIGHT * len(ROWS)
+    parts = [text(12, 22, "start", "How many times better Roster is (logarithmic scale; bars to the left mean worse)")]
     for number, (_, _, legend, color) in enumerate(SERIES):
         parts.append(text(12, 42 + 18 * number, "start", "■ " + legend, color))
     for mark in (0.1, 1, 10):
@@ -84,14 +106,43 @@ def draw(table: dict[str, dict[str, str]]) -> list[str]:
     for index, (row, caption) in enumerate(ROWS.items()):
         y = TOP + ROW_HEIGHT * index
         parts.append(f'<path d="M12 {y - 4}H{WIDTH - 12}" stroke="#e4e4e4"/>')
-        parts.append(text(12, y + 18, "start", caption))
+        parts.append(text(12, y + 25, "start", caption))
         for number, (own, other, _, color) in enumerate(SERIES):
             ours, theirs = median(table[row][own]), median(table[row][other])
             if ours and theirs:
                 advantage = ours / theirs if row.endswith("1/s") else theirs / ours
                 parts += bar(advantage, y + (BAR_HEIGHT + 2) * number, color)
-    return [*parts, "</svg>", ""]
+    return document(bottom + 30, parts)
+
+
+def stream_bars(table: dict[str, dict[str, str]], size: str, column: str, y: int, color: str) -> list[str]:
+    """Returns one bar in each panel. All sizes share the scale of a panel."""
+    parts = []
+    for number, figure in enumerate(STREAM_FIGURES):
+        cells = [table[f"{each}: {figure}"][name] for each in STREAM_SIZES for name, _, _ in STREAM_COLUMNS]
+        if value := median(table[f"{size}: {figure}"][column]):
+            x = PANEL_LEFT + PANEL_WIDTH * number
+            length = math.ceil(LONGEST_BAR * value / max(median(cell) or 0 for cell in cells))
+            parts.append(f'<rect x="{x}" y="{y - 11}" width="{length}" height="{BAR_HEIGHT}" fill="{color}"/>')
+            parts.append(text(x + length + 4, y, "start", f"{value:,.0f}", color))
+    return parts
+
+
+def draw_streams(table: dict[str, dict[str, str]]) -> str:
+    y = 22
+    parts = [text(12, y, "start", "Shorter is better")]
+    parts += [text(PANEL_LEFT + PANEL_WIDTH * at, y, "start", figure) for at, figure in enumerate(STREAM_FIGURES)]
+    for size, caption in STREAM_SIZES.items():
+        parts.append(f'<path d="M12 {y + 10}H{WIDTH - 12}" stroke="#e4e4e4"/>')
+        y += 10 + LINE_HEIGHT
+        parts.append(text(12, y, "start", caption))
+        for column, legend, color in STREAM_COLUMNS:
+            if bars := stream_bars(table, size, column, y + LINE_HEIGHT, color):
+                y += LINE_HEIGHT
+                parts += [text(24, y, "start", legend, color), *bars]
+    return document(y + LINE_HEIGHT, parts)
 
 
 if __name__ == "__main__":
-    (HERE / "benchmarks.svg").write_text("\n".join(draw(read_table())), encoding="utf-8")
+    (HERE / "benchmarks.svg").write_text(draw_comparison(read_table()), encoding="utf-8")
+    (HERE / "streams.svg").write_text(draw_streams(read_table()), encoding="utf-8")
