@@ -320,6 +320,10 @@ public final class Main implements Callable<Integer> {
             servers.awaitListening();
             if (otherServer != null) {
                 warnOfDifferentJvms(server, otherServer);
+                if (each.isExclusive() || plan.hasManyStreams()) {
+                    System.err.println(
+                            "warning: the servers run one after the other, so the first meets colder clients");
+                }
             }
             return new Comparison(server, otherServer, progress(each.name())).run(each, plan);
         } finally {
