@@ -73,8 +73,7 @@ class SecuredBenchIT {
                 "--wire=" + wire,
                 "--tls-ca=" + access.words().get(0),
                 "--token=" + token,
-                "--jvm-arg=-XX:TieredStopAtLevel=1",
-                "--server-arg=--data-dir=" + folder.resolve("data")));
+                "--jvm-arg=-XX:TieredStopAtLevel=1"));
         access.serverOptions().forEach(option -> command.add("--server-arg=" + option));
         command.addAll(SMALL);
         Process bench = ServerProgram.process(command, Map.of()).start();
