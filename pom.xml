@@ -45,28 +45,28 @@ SPDX-License-Identifier: Apache-2.0
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- What Roster runs on. -->
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The newest code generator that is published for Linux; the code it generates runs on newer versions of gRPC. -->
     <grpc-generator.version>1.83.1</grpc-generator.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The oldest one that applications may have. roster-proto is generated and compiled with it. -->
     <protobuf.oldest.version>3.25.5</protobuf.oldest.version>
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
-    <java-diff-utils.version>4.15</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <jackson.version>2.22.4</jackson.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <gson.version>2.14.0</gson.version>
-    <errorprone-annotations.version>2.50.0</errorprone-annotations.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <gson.version>2.15.0</gson.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- What Roster is tested with. -->
@@ -233,7 +233,7 @@ SPDX-License-Identifier: Apache-2.0
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>diff</artifactId>
-        <version>4.0.2</version>
+        <version>5.1.0</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>

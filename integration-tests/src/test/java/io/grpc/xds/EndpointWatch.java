@@ -59,7 +59,7 @@ public final class EndpointWatch implements AutoCloseable {
 
     private static List<String> healthy(XdsEndpointResource.EdsUpdate update) {
         return update.localityLbEndpointsMap.values().stream()
-                .flatMap(locality -> locality.endpoints().stream())
+                .flatMap(locality -> locality.endpointCollection().endpoints().stream())
                 .filter(Endpoints.LbEndpoint::isHealthy)
                 .map(endpoint ->
                         ((InetSocketAddress) endpoint.eag().getAddresses().get(0)).getHostString())

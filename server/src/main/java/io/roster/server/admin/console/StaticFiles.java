@@ -50,7 +50,7 @@ final class StaticFiles {
             codeMirror("codemirror-toml.js", "mode/toml/toml.js"),
             codeMirror("codemirror-xml.js", "mode/xml/xml.js"),
             codeMirror("codemirror-yaml.js", "mode/yaml/yaml.js"),
-            Map.entry("diff.js", new Source("/META-INF/resources/webjars/diff/4.0.2/dist/diff.min.js", SCRIPT)),
+            Map.entry("diff.js", new Source("/META-INF/resources/webjars/diff/5.1.0/dist/diff.min.js", SCRIPT)),
             Map.entry(
                     "uplot.js", new Source("/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.iife.min.js", SCRIPT)),
             Map.entry("uplot.css", new Source("/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css", STYLE)));
