@@ -22,6 +22,7 @@ import io.roster.bench.wire.NacosProtocol;
 import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.WireProtocol;
+import io.roster.bench.workload.AlternatingRounds;
 import io.roster.bench.workload.Comparison;
 import io.roster.bench.workload.EurekaPolling;
 import io.roster.bench.workload.Growth;
@@ -320,7 +321,7 @@ public final class Main implements Callable<Integer> {
             servers.awaitListening();
             if (otherServer != null) {
                 warnOfDifferentJvms(server, otherServer);
-                if (each.isExclusive() || plan.hasManyStreams()) {
+                if (!AlternatingRounds.canAlternate(each, plan)) {
                     System.err.println(
                             "warning: the servers run one after the other, so the first meets colder clients");
                 }

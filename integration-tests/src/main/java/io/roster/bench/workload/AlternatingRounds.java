@@ -28,11 +28,16 @@ public record AlternatingRounds(BiConsumer<MeasuredServer, Round> progress, Cons
         });
     }
 
+    /** Whether several servers can take turns. Otherwise each runs all its rounds before the next one begins. */
+    public static boolean canAlternate(Workload workload, Plan plan) {
+        return !workload.isExclusive() && !plan.hasManyStreams();
+    }
+
     /** Returns the rounds of each server. */
     public List<Series> run(Workload workload, Plan plan, List<MeasuredServer> servers) {
         int warmup = plan.warmup(workload.warmup(plan));
         int rounds = plan.rounds(workload.rounds());
-        if (workload.isExclusive() || plan.hasManyStreams()) {
+        if (!canAlternate(workload, plan)) {
             return servers.stream()
                     .map(server -> inTurns(workload, plan, List.of(server), warmup, rounds)
                             .get(0))

@@ -129,7 +129,7 @@ public final class Plan {
     }
 
     /** Whether the idle streams of one server would disturb the rounds of another, or exceed the open file limit. */
-    public boolean hasManyStreams() {
+    boolean hasManyStreams() {
         return streams != null && streams >= MANY_STREAMS;
     }
 
