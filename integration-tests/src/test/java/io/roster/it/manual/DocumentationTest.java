@@ -185,8 +185,8 @@ class DocumentationTest {
     @ParameterizedTest
     @MethodSource("documents")
     void printedPackagesAndImagesAreOfThisVersion(Document document) {
-        // These two pages describe earlier releases.
-        if (!document.path().endsWith("upgrading.md") && !document.path().endsWith("CHANGELOG.md")) {
+        // These pages describe earlier releases.
+        if (Stream.of("upgrading.md", "older-upgrades.md", "CHANGELOG.md").noneMatch(document.path()::endsWith)) {
             assertThat(matches(PACKAGE_VERSION, String.join("\n", document.lines())))
                     .isSubsetOf(Packages.VERSION);
         }
