@@ -31,6 +31,8 @@ class DocumentationIT {
                         .anyMatch(block -> block.language().equals("sh")))
                 // Its commands take minutes. BenchIT runs every workload.
                 .filter(document -> !document.path().endsWith("BENCHMARKS.md"))
+                // TranslatedPagesTest shows that they have the blocks of their originals.
+                .filter(document -> !document.toString().matches(".*-zh\\.md"))
                 // Its commands need failures, which RunbookIT causes.
                 .filter(document -> !document.path().equals(Runbook.PAGE))
                 .toList();
