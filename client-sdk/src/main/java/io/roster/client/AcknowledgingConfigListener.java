@@ -6,43 +6,70 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * A listener that reports by itself whether it has applied a content, for example from another thread. Until it does,
- * the server shows the content as delivered, and the local cache does not save it.
+ * A configuration listener that reports explicitly whether it has applied a version, for example from another thread.
+ * Until it reports, the server shows the version as delivered, and the local cache does not save it.
  */
 @FunctionalInterface
 public interface AcknowledgingConfigListener extends ConfigListener {
-    /** The report about one content. Any thread. It has no effect once the listener has received another content. */
+    /**
+     * Reports the result of one version to the server. Any thread may call its methods, and they do not block. A report
+     * has no effect once the listener has received different content.
+     */
     interface Acknowledgement {
-        /** The application uses the content. */
+        /** Reports that the application uses this version. */
         void applied();
 
         /**
-         * The application accepts the content, but uses these properties only after a restart. Operators see the first
-         * ten names, so never pass values. A rollout continues, and the local cache saves the content. Without names, or
-         * with a server of 0.4, this is the same as {@link #applied}.
+         * Reports that the application accepts this version, but needs a restart to use some of its properties. A
+         * canary rollout continues, and the local cache saves the version. Without names, or with a server of release
+         * 0.4, this has the effect of {@link #applied}.
+         *
+         * @param properties the names of those properties. Operators see the first ten, so never pass values
          */
         default void needsRestart(Collection<String> properties) {
             applied();
         }
 
-        /** The application cannot use the content. Operators see the reason, and a rollout is rolled back. */
+        /**
+         * Reports that the application cannot use this version. If the version belongs to a canary rollout, the rollout
+         * is rolled back. The deletion of a configuration cannot be rejected.
+         *
+         * @param reason shown to operators, unless the content {@linkplain #holdsSecrets holds secrets}
+         */
         void rejected(String reason);
 
-        /** Whether the content has come only as a rollout's or a gray version. A promotion makes this false. */
+        /**
+         * Whether this is a gray version or the version of a canary rollout. The result changes to false when the
+         * content becomes the stable version; the listener is not called again for that.
+         */
         default boolean isCanary() {
             return false;
         }
 
-        /** Whether the content has decrypted secrets. Do not log it then; the reason of a rejection is not sent. */
+        /**
+         * Whether the content contains decrypted secrets. Do not log such content. If you reject it, the client does
+         * not send the reason, which might quote a secret.
+         */
         default boolean holdsSecrets() {
             return false;
         }
     }
 
-    /** Like {@link ConfigListener#onChange}. An exception rejects the content. */
+    /**
+     * Called on the listener executor with the current version after subscribing, and then whenever the content
+     * changes. Throwing an exception rejects the version.
+     *
+     * @param config empty if the configuration does not exist
+     * @param acknowledgement takes the result, during this call or later
+     */
     void onChange(Optional<Config> config, Acknowledgement acknowledgement);
 
-    /** For code that wraps this listener in a plain one: a rejection then throws an exception. */
+    /**
+     * Calls {@link #onChange(Optional, Acknowledgement)} for code that wraps this listener in a plain
+     * {@link ConfigListener}. The client itself does not call this method.
+     *
+     * @throws IllegalArgumentException if the listener rejects the version during the call
+     */
     @Override
     default void onChange(Optional<Config> config) {
         onChange(config, new Acknowledgement() {

@@ -6,68 +6,128 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations of {@link Configs} without waiting. The futures complete as those of {@link AsyncServiceRegistry} do, and
- * cancelling one takes a subscription back in the same way. A cancelled publication or deletion may still take effect.
+ * The non-blocking form of {@link Configs}, returned by {@link RosterClient#asyncConfigs}. Thread-safe. Each future
+ * completes with the result, or with the {@link RosterException} that the blocking method throws.
+ * {@link AsyncServiceRegistry} describes the timeout and the threads that complete the futures.
  *
- * <p>Changes that are under way at the same time take effect in any order. If the order matters, start the next one when the
- * future of the previous one has completed.
+ * <p>Cancelling the future of a subscription undoes the subscription. A cancelled publish or delete may still take
+ * effect.
+ *
+ * <p>Concurrent changes take effect in any order. If the order matters, start the next change when the future of the
+ * previous one has completed.
  */
 public interface AsyncConfigs {
-    /** See {@link Configs#get(ConfigName)}. */
+    /**
+     * Reads a configuration without blocking; the result is empty if it does not exist.
+     *
+     * @see Configs#get(ConfigName)
+     */
     CompletableFuture<Optional<Config>> getAsync(ConfigName name);
 
-    /** See {@link Configs#get(String)}. */
+    /**
+     * Reads a configuration of the default group without blocking; the result is empty if it does not exist.
+     *
+     * @see Configs#get(ConfigName)
+     */
     default CompletableFuture<Optional<Config>> getAsync(String dataId) {
         return getAsync(ConfigName.of(dataId));
     }
 
-    /** See {@link Configs#publish(ConfigName, String)}. */
+    /**
+     * Creates or replaces a configuration without blocking; the result is its revision.
+     *
+     * @see Configs#publish(ConfigName, String)
+     */
     CompletableFuture<Long> publishAsync(ConfigName name, String content);
 
-    /** See {@link Configs#publish(String, String)}. */
+    /**
+     * Creates or replaces a configuration of the default group without blocking; the result is its revision.
+     *
+     * @see Configs#publish(ConfigName, String)
+     */
     default CompletableFuture<Long> publishAsync(String dataId, String content) {
         return publishAsync(ConfigName.of(dataId), content);
     }
 
-    /** See {@link Configs#publish(ConfigName, String, long)}. */
+    /**
+     * Publishes a configuration if it still has the expected revision, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, long)
+     */
     CompletableFuture<Long> publishAsync(ConfigName name, String content, long expectedRevision);
 
-    /** See {@link Configs#publish(String, String, long)}. */
+    /**
+     * Publishes a configuration of the default group if it still has the expected revision, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, long)
+     */
     default CompletableFuture<Long> publishAsync(String dataId, String content, long expectedRevision) {
         return publishAsync(ConfigName.of(dataId), content, expectedRevision);
     }
 
-    /** See {@link Configs#delete(ConfigName)}. */
+    /**
+     * Deletes a configuration without blocking.
+     *
+     * @see Configs#delete(ConfigName)
+     */
     CompletableFuture<Void> deleteAsync(ConfigName name);
 
-    /** See {@link Configs#delete(String)}. */
+    /**
+     * Deletes a configuration of the default group without blocking.
+     *
+     * @see Configs#delete(ConfigName)
+     */
     default CompletableFuture<Void> deleteAsync(String dataId) {
         return deleteAsync(ConfigName.of(dataId));
     }
 
-    /** See {@link Configs#subscribe(ConfigName, ConfigListener)}. */
+    /**
+     * Subscribes a listener to a configuration without blocking.
+     *
+     * @see Configs#subscribe(ConfigName, ConfigListener)
+     */
     CompletableFuture<Void> subscribeAsync(ConfigName name, ConfigListener listener);
 
-    /** See {@link Configs#subscribe(String, ConfigListener)}. */
+    /**
+     * Subscribes a listener to a configuration of the default group without blocking.
+     *
+     * @see Configs#subscribe(ConfigName, ConfigListener)
+     */
     default CompletableFuture<Void> subscribeAsync(String dataId, ConfigListener listener) {
         return subscribeAsync(ConfigName.of(dataId), listener);
     }
 
-    /** See {@link Configs#unsubscribe(ConfigName, ConfigListener)}. */
+    /**
+     * Unsubscribes a listener from a configuration without blocking.
+     *
+     * @see Configs#unsubscribe(ConfigName, ConfigListener)
+     */
     CompletableFuture<Void> unsubscribeAsync(ConfigName name, ConfigListener listener);
 
-    /** See {@link Configs#unsubscribe(String, ConfigListener)}. */
+    /**
+     * Unsubscribes a listener from a configuration of the default group without blocking.
+     *
+     * @see Configs#unsubscribe(ConfigName, ConfigListener)
+     */
     default CompletableFuture<Void> unsubscribeAsync(String dataId, ConfigListener listener) {
         return unsubscribeAsync(ConfigName.of(dataId), listener);
     }
 
-    /** See {@link Configs#watch(ConfigName, ConfigListener)}. */
+    /**
+     * Opens a closeable subscription to a configuration without blocking.
+     *
+     * @see Configs#watch(ConfigName, ConfigListener)
+     */
     default CompletableFuture<Subscription> watchAsync(ConfigName name, ConfigListener listener) {
         ConfigListener unique = Watches.uniqueForConfig(listener);
         return Watches.opened(subscribeAsync(name, unique), () -> unsubscribeAsync(name, unique));
     }
 
-    /** See {@link Configs#watch(String, ConfigListener)}. */
+    /**
+     * Opens a closeable subscription to a configuration of the default group without blocking.
+     *
+     * @see Configs#watch(ConfigName, ConfigListener)
+     */
     default CompletableFuture<Subscription> watchAsync(String dataId, ConfigListener listener) {
         return watchAsync(ConfigName.of(dataId), listener);
     }

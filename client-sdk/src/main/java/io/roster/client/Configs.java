@@ -6,86 +6,122 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The configurations of a server. Any thread may call these methods, except the client's own. They wait for the server, at most
- * for the client's timeout, and throw {@link RosterException}.
+ * Reads, publishes and follows configurations. {@link RosterClient#configs} returns the implementation. Thread-safe.
+ *
+ * <p>Unless stated otherwise, a method blocks until a server responds, for at most the client's
+ * {@linkplain RosterClientBuilder#timeout timeout}, and throws {@link RosterException} if it fails.
+ * {@link AsyncConfigs} has the non-blocking forms. A method that takes only a data ID uses the client's namespace and
+ * {@link ServiceName#DEFAULT_GROUP}.
  */
 public interface Configs {
     /**
-     * A configuration as the server has it now; empty if there is none. If no server responds and this client watches
-     * the configuration, it returns the last version that no listener has rejected, unless a server has denied access
-     * since. Without a connection, it does so at once. See also {@link #cacheAge}.
+     * Reads a configuration from the server. If a gray version applies to this client, it gets that version.
+     *
+     * <p>If no server responds and this client is subscribed to the configuration, the result is the last version that
+     * no listener has rejected, unless a server has denied access since. Without a connection, that version is returned
+     * at once. Otherwise the client falls back to its {@linkplain RosterClientBuilder#localCache local cache}, if it
+     * has one.
+     *
+     * @return the configuration, or empty if it does not exist
+     * @see #cacheAge
      */
     Optional<Config> get(ConfigName name);
 
-    /** {@link #get(ConfigName)} in the default group. */
+    /** Reads a configuration of the default group; see {@link #get(ConfigName)}. */
     default Optional<Config> get(String dataId) {
         return get(ConfigName.of(dataId));
     }
 
     /**
-     * How long ago a configuration was saved, if the client has last taken it from the {@linkplain
-     * RosterClientBuilder#localCache local cache}; it may be stale then. Empty once a server has sent it.
+     * Returns how long ago a configuration was saved, if the client last took it from the
+     * {@linkplain RosterClientBuilder#localCache local cache}. Such a version may be stale. The result is empty once a
+     * server has sent the configuration. Does not block.
      */
     default Optional<Duration> cacheAge(ConfigName name) {
         return Optional.empty();
     }
 
     /**
-     * Publishes a content and returns its revision. When it returns, the content is on the disk, and every later read returns it.
-     * After {@link RosterException.Code#TIMEOUT}, it may have been published.
+     * Creates a configuration or replaces its content. When this method returns, the content is on disk, and later
+     * reads from the same server reflect it. Other members of a cluster may lag behind. After
+     * {@link RosterException.Code#TIMEOUT}, the content may or may not have been published.
+     *
+     * <p>The client logs the server's warnings about the content, such as a syntax error.
+     *
+     * @return the revision of the published version
      */
     long publish(ConfigName name, String content);
 
-    /** {@link #publish(ConfigName, String)} in the default group. */
+    /** Creates or replaces a configuration of the default group; see {@link #publish(ConfigName, String)}. */
     default long publish(String dataId, String content) {
         return publish(ConfigName.of(dataId), content);
     }
 
     /**
-     * Publishes a content if the configuration still has the expected revision; otherwise it fails with {@link
-     * RosterException.Code#ABORTED}.
+     * Publishes a configuration only if it still has the expected revision (compare-and-set). After
+     * {@link RosterException.Code#TIMEOUT}, read the configuration to find out whether it was published.
      *
-     * @param expectedRevision the revision that the program has read; 0 if the configuration must not exist
+     * @param expectedRevision the {@link Config#revision} that you have read, or 0 if the configuration must not exist
+     * @return the revision of the published version
+     * @throws RosterException ABORTED if the configuration has another revision
      */
     long publish(ConfigName name, String content, long expectedRevision);
 
-    /** {@link #publish(ConfigName, String, long)} in the default group. */
+    /**
+     * Publishes a configuration of the default group only if it still has the expected revision; see
+     * {@link #publish(ConfigName, String, long)}.
+     */
     default long publish(String dataId, String content, long expectedRevision) {
         return publish(ConfigName.of(dataId), content, expectedRevision);
     }
 
-    /** Removes a configuration. Returns normally if there is none. */
+    /**
+     * Deletes a configuration. Returns normally if it does not exist. After {@link RosterException.Code#TIMEOUT}, it
+     * may or may not have been deleted.
+     */
     void delete(ConfigName name);
 
-    /** {@link #delete(ConfigName)} in the default group. */
+    /** Deletes a configuration of the default group; see {@link #delete(ConfigName)}. */
     default void delete(String dataId) {
         delete(ConfigName.of(dataId));
     }
 
     /**
-     * Subscribes a listener to a configuration, which need not exist yet. The listener receives the content and every change of it,
-     * across reconnects, until it is unsubscribed or the client is closed. Subscribing an equal listener again has no effect.
+     * Subscribes a listener to a configuration, which need not exist yet. The listener receives the content and every
+     * change of it, across reconnects, until it is unsubscribed or the client is closed. Its first call may come after
+     * this method has returned. Subscribing an equal listener again has no effect, and neither has a call that throws.
      *
      * @see RosterClientBuilder#subscribeOffline
      */
     void subscribe(ConfigName name, ConfigListener listener);
 
-    /** {@link #subscribe(ConfigName, ConfigListener)} in the default group. */
+    /**
+     * Subscribes a listener to a configuration of the default group; see
+     * {@link #subscribe(ConfigName, ConfigListener)}.
+     */
     default void subscribe(String dataId, ConfigListener listener) {
         subscribe(ConfigName.of(dataId), listener);
     }
 
-    /** Ends a subscription. The listener may still receive one event. Returns normally if there is no subscription. */
+    /**
+     * Unsubscribes a listener from a configuration, without waiting for the server. The listener may still be called
+     * once. Returns normally if no equal listener is subscribed.
+     */
     void unsubscribe(ConfigName name, ConfigListener listener);
 
-    /** {@link #unsubscribe(ConfigName, ConfigListener)} in the default group. */
+    /**
+     * Unsubscribes a listener from a configuration of the default group; see
+     * {@link #unsubscribe(ConfigName, ConfigListener)}.
+     */
     default void unsubscribe(String dataId, ConfigListener listener) {
         unsubscribe(ConfigName.of(dataId), listener);
     }
 
     /**
-     * Like {@link #subscribe(ConfigName, ConfigListener)}, but returns a subscription to close. Each call opens a new one, also for
-     * an equal listener, and {@code unsubscribe} does not end it.
+     * Subscribes a listener to a configuration until the returned subscription is closed. Each call opens a new
+     * subscription, even for an equal listener, and {@code unsubscribe} does not end it.
+     *
+     * @see #subscribe(ConfigName, ConfigListener)
      */
     default Subscription watch(ConfigName name, ConfigListener listener) {
         ConfigListener unique = Watches.uniqueForConfig(listener);
@@ -93,7 +129,10 @@ public interface Configs {
         return Watches.endedBy(() -> unsubscribe(name, unique));
     }
 
-    /** {@link #watch(ConfigName, ConfigListener)} in the default group. */
+    /**
+     * Opens a closeable subscription to a configuration of the default group; see
+     * {@link #watch(ConfigName, ConfigListener)}.
+     */
     default Subscription watch(String dataId, ConfigListener listener) {
         return watch(ConfigName.of(dataId), listener);
     }

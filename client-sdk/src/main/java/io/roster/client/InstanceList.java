@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * ones. Immutable.
  */
 public final class InstanceList extends AbstractList<Instance> implements RandomAccess {
-    /** What holds for a list as a whole. */
+    /** A flag that applies to a whole list. */
     public enum Condition {
-        /** See {@link InstanceList#isStale}. */
+        /** The list may be out of date; see {@link InstanceList#isStale}. */
         STALE,
-        /** See {@link InstanceList#isProtected}. */
+        /** The service has reached its protection threshold; see {@link InstanceList#isProtected}. */
         PROTECTED,
-        /** See {@link InstanceList#isSelfPreserving}. */
+        /** Self-preservation has suspended evictions; see {@link InstanceList#isSelfPreserving}. */
         SELF_PRESERVING
     }
 
@@ -32,7 +32,7 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     private final Set<Condition> conditions;
     private final @Nullable Instant savedAt;
 
-    /** Makes a list. Programs need this only in their own tests. */
+    /** Creates a list with the instances in the given order. Applications need this only in their tests. */
     public InstanceList(List<Instance> instances, Set<Condition> conditions) {
         this(instances, conditions, null);
     }
@@ -43,7 +43,10 @@ public final class InstanceList extends AbstractList<Instance> implements Random
         this.savedAt = savedAt;
     }
 
-    /** This list as one from the local cache: stale, and with an age. Applications need this only in their tests. */
+    /**
+     * Returns a stale copy of this list, as if it had been cached at the given time. Applications need this only in
+     * their tests.
+     */
     public InstanceList cachedAt(Instant time) {
         Set<Condition> stale = new HashSet<>(conditions);
         stale.add(Condition.STALE);
@@ -51,8 +54,8 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     }
 
     /**
-     * How long ago this list was saved, if it is from an earlier lookup or from the {@linkplain
-     * RosterClientBuilder#localCache local cache}.
+     * Returns how long ago this list was saved, if the client has fallen back to an earlier lookup or to the
+     * {@linkplain RosterClientBuilder#localCache local cache}. Otherwise the result is empty.
      */
     public Optional<Duration> cacheAge() {
         return Optional.ofNullable(savedAt).map(Saved::age);
@@ -68,6 +71,7 @@ public final class InstanceList extends AbstractList<Instance> implements Random
         return instances.size();
     }
 
+    /** Returns the flags of this list as an immutable set, which is empty in normal operation. */
     public Set<Condition> conditions() {
         return conditions;
     }
@@ -81,16 +85,16 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     }
 
     /**
-     * Whether so few instances are healthy that the server offers all of them, healthy or not; otherwise all requests would go
-     * to the healthy few.
+     * Whether the share of healthy instances is at or below the service's protection threshold. Consumers should then
+     * call all instances, healthy or not, so that the few healthy ones are not overloaded.
      */
     public boolean isProtected() {
         return conditions.contains(Condition.PROTECTED);
     }
 
     /**
-     * Whether so many instances have disappeared at once that the server keeps some of them listed for a while, because the
-     * cause may be the network. Calls to these may fail.
+     * Whether self-preservation has suspended evictions in this service. When many instances are lost at once, the
+     * cause may be the network, so the server keeps some of them listed for a while. Calls to those may fail.
      */
     public boolean isSelfPreserving() {
         return conditions.contains(Condition.SELF_PRESERVING);
@@ -108,8 +112,10 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     }
 
     /**
-     * The instances that take requests: those of weight above 0 that are healthy, or those that are not. All instances of a
+     * Returns the healthy or the unhealthy instances, without those of weight 0. All instances of a
      * {@linkplain #isProtected protected} list count as healthy.
+     *
+     * @param healthy true for the healthy instances, false for the unhealthy ones
      */
     public List<Instance> select(boolean healthy) {
         return instances.stream()

@@ -37,9 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to a registry: it registers instances of this program and subscribes to services. After a broken connection or
- * a restart of the server it reconnects, registers its instances again and continues its subscriptions; meanwhile it returns the
- * last known lists, marked stale. One client is enough for a program. Any thread may use it.
+ * A client of Roster, which registers instances, discovers services and follows {@linkplain #configs configurations}.
+ * After a broken connection or a server restart, it reconnects, registers its instances again and resumes its
+ * subscriptions. Meanwhile it returns the last known lists, marked as stale.
+ *
+ * <p>Thread-safe. Create one client per application, share it, and {@linkplain #close close} it at shutdown.
  *
  * <pre>{@code
  * try (RosterClient client = RosterClient.connect("127.0.0.1:8848")) {
@@ -114,12 +116,18 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         loop.execute(connector::connect);
     }
 
-    /** Starts to build a client. */
+    /** Returns a builder for a client. Only {@link RosterClientBuilder#servers} is required. */
     public static RosterClientBuilder builder() {
         return new RosterClientBuilder();
     }
 
-    /** Makes a client with default settings. It connects in the background; see {@link RosterClientBuilder#servers}. */
+    /**
+     * Creates a client with default settings. It connects in the background, so this method succeeds without a server.
+     *
+     * @param server one or more comma-separated addresses, such as {@code 127.0.0.1:8848}; see
+     *     {@link RosterClientBuilder#servers}
+     * @throws RosterException INVALID_ARGUMENT if an address is malformed
+     */
     public static RosterClient connect(String server) {
         return builder().servers(server).build();
     }
@@ -219,12 +227,12 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         return subscriptions.services();
     }
 
-    /** The configurations of the server. */
+    /** Returns the blocking operations on configurations. They use this client's connection and namespace. */
     public Configs configs() {
         return new ClientConfigs(answers, calls, configCache, configSubscriptions, settings);
     }
 
-    /** The configurations of the server, with operations that do not wait. */
+    /** Returns the non-blocking operations on configurations. They use this client's connection and namespace. */
     public AsyncConfigs asyncConfigs() {
         return new ClientConfigs(answers, calls, configCache, configSubscriptions, settings);
     }
@@ -235,23 +243,32 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     }
 
     /**
-     * Whether the client has had no connection for a whole {@linkplain RosterClientBuilder#timeout timeout}. It then
+     * Whether the client has had no connection for a whole {@linkplain RosterClientBuilder#timeout timeout}, or was
+     * {@linkplain RosterClientBuilder#startOffline started offline} and has not connected yet. An offline client
      * returns values from the local cache without waiting.
      */
     public boolean isOffline() {
         return calls.isOffline();
     }
 
-    /** The last list of a subscribed service, without a request. Empty unless the whole list has arrived. */
+    /**
+     * Returns the last known list of a service without blocking or sending a request. The result is empty unless this
+     * client is subscribed to {@link View#ALL} of the service and has received a list.
+     */
     public Optional<InstanceList> subscribedInstances(ServiceName service) {
         return Optional.ofNullable(subscriptions.list(whole(service)));
     }
 
     /**
-     * Closes the client. The server removes its instances at once; without a connection at this moment, after the grace period;
-     * instances that live by heartbeats, when these time out. Pending operations fail with {@link
-     * RosterException.Code#CLOSED}. Returns when the server has closed the stream, after two seconds at the
-     * latest, and the local cache is written. Calling it again has no effect.
+     * Closes the client and ends its subscriptions. Pending and later operations fail with
+     * {@link RosterException.Code#CLOSED}. Calling it again has no effect.
+     *
+     * <p>The server removes the client's ephemeral instances at once. If the client has no connection, they may stay
+     * until its grace period ends. With {@link RosterClientBuilder#heartbeats}, they stay until their leases expire, so
+     * deregister them first.
+     *
+     * <p>This method blocks for up to 3 s while the client disconnects, and then waits for pending writes to the local
+     * cache.
      */
     @Override
     public void close() {

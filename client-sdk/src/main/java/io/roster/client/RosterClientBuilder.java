@@ -58,11 +58,13 @@ public final class RosterClientBuilder {
     RosterClientBuilder() {}
 
     /**
-     * Adds servers, each as "host:port", "[ipv6]:port" or a URL, with the main port or the gRPC port; one text may have several,
-     * separated by commas. Without a port it is 8848, with "https://" 443. One "https://" encrypts all connections. The client
-     * connects to one of the servers, chosen at random, and to the next one when that fails. It tries all addresses of a name.
+     * Adds the addresses of servers; at least one is required. The client connects to a random server, and fails over
+     * to the next one. It tries all IP addresses of a host name.
      *
-     * @throws RosterException INVALID_ARGUMENT if an address has another form
+     * @param addresses each is {@code host:port}, {@code [ipv6]:port}, a URL, or a comma-separated list of these. The
+     *     port is the main port or the gRPC port, and defaults to 8848, or to 443 with {@code https://}. One
+     *     {@code https://} address turns on TLS for all servers, with the JDK's trust store unless you call {@code tls}
+     * @throws RosterException INVALID_ARGUMENT if an address is malformed
      */
     public RosterClientBuilder servers(String... addresses) {
         for (String list : addresses) {
@@ -76,34 +78,47 @@ public final class RosterClientBuilder {
         return this;
     }
 
-    /** The name of the application; operators see it. Default: none. */
+    /**
+     * Sets the name of the application. Operators see it, and the rule of a gray version can select it as the label
+     * {@code app}. Default: none.
+     */
     public RosterClientBuilder app(String value) {
         app = value;
         return this;
     }
 
-    /** The namespace of services that name none. Default: "public". */
+    /** Sets the namespace of the services and configurations whose names have none. Default: {@code public}. */
     public RosterClientBuilder namespace(String value) {
         namespace = value;
         return this;
     }
 
-    /** Adds a label of this client; operators see it. */
+    /**
+     * Adds a label to this client, or replaces the label with the same key. Operators see the labels, and the rule of a
+     * gray version can select clients by them. The label {@code zone} names the client's zone for zone-aware routing.
+     */
     public RosterClientBuilder label(String key, String value) {
         labels.put(key, value);
         return this;
     }
 
-    /** The timeout of each operation, including the time until the client is connected. Above 0. Default: 5 s. */
+    /**
+     * Sets how long each operation waits for a server, including the time to connect. It must be at least 1 ms.
+     * Default: 5 s.
+     */
     public RosterClientBuilder timeout(Duration value) {
         timeoutMs = value.toMillis();
         return this;
     }
 
     /**
-     * How long the server keeps the client's instances after its connection breaks. If the client reconnects in time,
-     * subscribers notice nothing; if the program has crashed, its instances stay listed for this time. With 0, they are removed
-     * as soon as the connection breaks. The server may shorten it. Default: 5 s.
+     * Sets how long the server keeps the client's ephemeral instances after its connection breaks. If the client
+     * reconnects in time, subscribers notice nothing. With zero, the instances are removed as soon as the connection
+     * breaks. The server caps the value at its {@code --max-grace-period}. Default: 5 s.
+     *
+     * <p>The instances of a crashed application are usually removed at once, because the server detects that their
+     * ports have closed. They stay for the grace period if it cannot detect that, for example when the host is
+     * unreachable.
      */
     public RosterClientBuilder gracePeriod(Duration value) {
         gracePeriodMs = value.toMillis();
@@ -122,8 +137,9 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * Keeps the client's instances registered by heartbeats instead of its connection. When heartbeats are missing, the server
-     * first marks an instance unhealthy and later removes it. Default: by the connection, see {@link #gracePeriod}.
+     * Gives the client's ephemeral instances leases, which the client renews with heartbeats. When the heartbeats stop,
+     * the server marks an instance as unhealthy and later removes it, by default after 15 s and 30 s. Without this
+     * option, instances last as long as the connection and its {@linkplain #gracePeriod grace period}.
      */
     public RosterClientBuilder heartbeats() {
         lifetime = Lifetime.HEARTBEATS;
@@ -131,9 +147,11 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * The executor that runs listeners. It must use threads of its own, never the caller's. The client does not shut it down.
-     * If all its threads are blocked by listeners, the others wait. Default: daemon threads of the client, one as long as
-     * listeners return within 100 ms, and more when they block.
+     * Sets the executor that runs service and configuration listeners. It must not run a task on the submitting thread,
+     * which may be the client's event loop. If listeners block all its threads, the other listeners wait. The client
+     * does not shut it down.
+     *
+     * <p>By default, the client uses one daemon thread, and adds more while a listener runs for longer than 100 ms.
      */
     public RosterClientBuilder listenerExecutor(Executor value) {
         listenerExecutor = value;
@@ -141,21 +159,24 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * Encrypts connections with TLS and accepts servers whose certificates these authorities have signed.
+     * Turns on TLS, and trusts the servers whose certificates are signed by the given CAs.
      *
-     * @param authorities a PEM file of certificates; read now
-     * @throws RosterException INVALID_ARGUMENT if the file cannot be used
+     * @param authorities a PEM file with the CA certificates, which is read once, during this call
+     * @throws RosterException INVALID_ARGUMENT if the file is unreadable or invalid
      */
     public RosterClientBuilder tls(Path authorities) {
         return secured("the CA file", () -> TlsChannelCredentials.newBuilder().trustManager(authorities.toFile()));
     }
 
     /**
-     * The same, and authenticates the client by its own certificate.
+     * Turns on mutual TLS: the client verifies the server with the given CAs, and presents its own certificate. The
+     * files are read once, during this call. To renew certificates without a restart, use
+     * {@link #tls(Supplier, Supplier)}.
      *
-     * @param certificate the client's certificate chain in PEM; read now
-     * @param key its private key in PEM, unencrypted PKCS #8; read now
-     * @throws RosterException INVALID_ARGUMENT if one of the files cannot be used
+     * @param certificate a PEM file with the client's certificate chain
+     * @param key a PEM file with the client's private key, in unencrypted PKCS #8
+     * @param authorities a PEM file with the CA certificates
+     * @throws RosterException INVALID_ARGUMENT if a file is unreadable or invalid
      */
     public RosterClientBuilder tls(Path certificate, Path key, Path authorities) {
         return secured("the certificate, key or CA file", () -> {
@@ -170,8 +191,8 @@ public final class RosterClientBuilder {
      * Encrypts connections with TLS, with certificates that may change while the client runs. The client calls both
      * suppliers now and for each new connection, so they must not block. Open connections stay as they are.
      *
-     * @param keys for mutual TLS; an empty array presents no certificate
-     * @param trust decides which servers are accepted
+     * @param keys supplies the key managers for mutual TLS; an empty array presents no certificate
+     * @param trust supplies the trust managers that verify the servers
      * @throws RosterException INVALID_ARGUMENT if the managers cannot be used now
      */
     public RosterClientBuilder tls(Supplier<KeyManager[]> keys, Supplier<TrustManager[]> trust) {
@@ -245,17 +266,20 @@ public final class RosterClientBuilder {
         }
     }
 
-    /** Authenticates by a token that does not expire. Replaces {@link #credentials}. */
+    /**
+     * Authenticates with a fixed access token, which the client does not renew. Replaces {@link #credentials} and
+     * {@link #tokenFile}. By default, the client sends no credentials.
+     */
     public RosterClientBuilder token(String secret) {
         identity = new ClientIdentity.Token(secret);
         return this;
     }
 
     /**
-     * Authenticates by the token in a file, such as a Kubernetes service account token. The file is read now, and again
-     * whenever the client sends the token. Replaces {@link #token} and {@link #credentials}.
+     * Authenticates with the token in a file, such as a Kubernetes service account token. The file is read now, and
+     * again whenever the client sends the token. Replaces {@link #token} and {@link #credentials}.
      *
-     * @throws RosterException INVALID_ARGUMENT if the file has no token now
+     * @throws RosterException INVALID_ARGUMENT if the file is unreadable or contains no token
      */
     public RosterClientBuilder tokenFile(Path file) {
         try {
@@ -270,18 +294,21 @@ public final class RosterClientBuilder {
         }
     }
 
-    /** Authenticates by a login with user and password. Replaces {@link #token}. */
+    /**
+     * Authenticates with a user name and a password. The client logs in, and renews the login automatically. Replaces
+     * {@link #token} and {@link #tokenFile}.
+     */
     public RosterClientBuilder credentials(String user, String password) {
         identity = new ClientIdentity.Password(user, password);
         return this;
     }
 
     /**
-     * Saves configurations and lists in a directory, so that the application can start while no server responds. After
-     * the {@link #timeout}, reads and subscriptions then get the saved values; see {@link Configs#cacheAge} and {@link
-     * InstanceList#cacheAge}. Canary versions and rejected contents are not saved, and values are deleted when a server
-     * denies access to them. Clients may share the directory. If it cannot be written, the client logs a warning.
-     * Default: no local cache.
+     * Saves configurations and instance lists in a directory, so that the application can start while no server
+     * responds. After the {@link #timeout}, reads and subscriptions then get the saved values; see
+     * {@link Configs#cacheAge} and {@link InstanceList#cacheAge}. Gray versions, the versions of running rollouts and
+     * rejected versions are not saved, and values are deleted when a server denies access to them. Clients may share
+     * the directory. If it cannot be written, the client logs a warning. Default: no local cache.
      */
     public RosterClientBuilder localCache(Path directory) {
         localCache = directory;
@@ -289,8 +316,8 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * Whether the {@link #localCache} also saves configurations with decrypted secrets, as plain text in private files.
-     * Default: false, so reading them needs a server.
+     * Sets whether the {@link #localCache} also saves configurations with decrypted secrets, as plain text in files
+     * that only their owner can read. Default: false, so reading them needs a server.
      */
     public RosterClientBuilder cacheSecrets(boolean isAllowed) {
         cachesSecrets = isAllowed;
@@ -318,9 +345,11 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * Makes the client. It connects in the background.
+     * Creates the client, which you must close. It connects in the background, so this method succeeds without a
+     * server.
      *
-     * @throws RosterException INVALID_ARGUMENT without a server or with a value out of range
+     * @throws RosterException INVALID_ARGUMENT if no server is set, the namespace is empty, the timeout is below 1 ms
+     *     or the grace period is negative
      */
     public RosterClient build() {
         ThreadEventLoop loop = new ThreadEventLoop("roster-client");

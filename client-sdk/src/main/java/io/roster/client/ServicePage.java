@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServicePage(
         List<ServiceName> services, @Nullable String nextPageToken) {
+    /** Creates a page with an immutable copy of the names. */
     public ServicePage {
         services = List.copyOf(services);
     }

@@ -7,58 +7,68 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations of a registry. Any thread may call them, except the client's own. Without a connection an operation waits for
- * one until the client's timeout.
+ * Registers instances and discovers services. {@link RosterClient} is the implementation. Thread-safe. A method that
+ * takes the service as a string uses the client's namespace and {@link ServiceName#DEFAULT_GROUP}.
  *
- * <p>Operations throw {@link RosterException}: with the server's code and field if it refuses the request, with {@link
- * RosterException.Code#TIMEOUT} if no answer arrives in time, with {@link RosterException.Code#RESOURCE_EXHAUSTED} if too many
- * operations are waiting.
+ * <p>Unless stated otherwise, a method blocks until a server responds, for at most the client's
+ * {@linkplain RosterClientBuilder#timeout timeout}. {@link AsyncServiceRegistry} has the non-blocking forms. A failed
+ * operation throws {@link RosterException}: with the server's code if the server rejects the request, with
+ * {@link RosterException.Code#TIMEOUT} if no response arrives in time, and with
+ * {@link RosterException.Code#RESOURCE_EXHAUSTED} if 10,000 operations are already waiting.
  *
- * <p>To register an ephemeral instance means to keep it registered, so programs and servers can start in any order. After {@link
- * RosterException.Code#TIMEOUT}, the client goes on and registers each instance as soon as a server answers; {@link
- * #deregisterInstance(ServiceName, Instance)} withdraws it. If that server refuses an instance, the client logs a warning and gives it up.
+ * <p>If the registration of an ephemeral instance times out, the client keeps trying, so applications and servers can
+ * start in any order. Call {@link #deregisterInstance(ServiceName, Instance)} to cancel that. If a server then rejects
+ * the instance, the client logs a warning and stops trying. The deregistration of an ephemeral instance also continues
+ * after a timeout.
  *
- * <p>After any other exception a registration has no lasting effect, and neither has a subscription that fails. After {@link
- * RosterException.Code#INTERRUPTED}, the server may still carry it out, because the request may be on its way. The client then takes it
- * back as soon as the server answers: it deregisters the instance, or registers the earlier one with the same key again. Until then,
- * other programs may see the instance.
- *
- * <p>A deregistration without an answer in time continues: the client deregisters the instance as soon as it can.
+ * <p>After any other exception, an ephemeral registration has no lasting effect, and a failed subscription never has
+ * one. After {@link RosterException.Code#INTERRUPTED}, the request may still reach the server. The client then undoes
+ * it when the server responds: it deregisters the instance, or restores the instance that was replaced. Until then,
+ * consumers may see the instance.
  */
 public interface ServiceRegistry {
     /**
-     * Registers instances of one service: all of them or, if one is refused, none. When it returns, every list that the server
-     * returns contains them. The client registers them again after each reconnect until they are deregistered or the client is
-     * closed. An instance replaces the client's earlier one with the same ip, port and cluster.
+     * Registers instances of one service atomically: if the server rejects one, it registers none. When this method
+     * returns, lookups at the same server reflect the change. An instance replaces the client's earlier one with the
+     * same ip, port and cluster.
+     *
+     * <p>The client keeps ephemeral instances registered across reconnects, until they are deregistered or the client
+     * is closed. It also keeps trying to register them after {@link RosterException.Code#TIMEOUT}.
+     *
+     * @param instances one or more distinct instances, either all ephemeral or all persistent
+     * @throws RosterException INVALID_ARGUMENT if a value is invalid; RESOURCE_EXHAUSTED at a limit of the server, or
+     *     at the client's limit of 10,000 ephemeral instances
      */
     void registerInstances(ServiceName service, List<Instance> instances);
 
-    /** {@link #registerInstances(ServiceName, List)} of one. */
+    /** Registers one instance; see {@link #registerInstances(ServiceName, List)}. */
     default void registerInstance(ServiceName service, Instance instance) {
         registerInstances(service, List.of(instance));
     }
 
-    /** {@link #registerInstances(ServiceName, List)} in the default group. */
+    /** Registers instances in a service of the default group; see {@link #registerInstances(ServiceName, List)}. */
     default void registerInstances(String service, List<Instance> instances) {
         registerInstances(ServiceName.of(service), instances);
     }
 
-    /** {@link #registerInstances(ServiceName, List)} of one, in the default group. */
+    /** Registers one instance in a service of the default group; see {@link #registerInstances(ServiceName, List)}. */
     default void registerInstance(String service, Instance instance) {
         registerInstance(ServiceName.of(service), instance);
     }
 
-    /** {@link #registerInstances(ServiceName, List)} of {@link Instance#of}, in the default group. */
+    /**
+     * Registers an address with the defaults of {@link Instance#of} in a service of the default group; see
+     * {@link #registerInstances(ServiceName, List)}.
+     */
     default void registerInstance(String service, String ip, int port) {
         registerInstance(ServiceName.of(service), Instance.of(ip, port));
     }
 
     /**
-     * Registers this program at a port, in the default group. As in Spring Cloud, its address is the IPv4 address of the first
-     * network interface that is up and not the loopback one; else an IPv6 address, else one of the loopback interface. The log
-     * names it.
+     * Registers {@linkplain Instance#ownAddress this host's IP address} and a port in a service of the default group,
+     * with the defaults of {@link Instance#of}; see {@link #registerInstances(ServiceName, List)}.
      *
-     * @return the instance, with the chosen address
+     * @return the registered instance, which you can pass to {@link #deregisterInstance(String, Instance)}
      */
     default Instance registerInstance(String service, int port) {
         Instance instance = Instance.of(OwnAddress.find(), port);
@@ -67,94 +77,133 @@ public interface ServiceRegistry {
     }
 
     /**
-     * Deregisters this client's instance with the same ip, port and cluster; if the given instance is not {@linkplain
-     * Instance#ephemeral ephemeral}, the persistent instance, whichever client has registered it. Returns normally if there is
-     * none.
+     * Deregisters the instance with the same ip, port and cluster. If the argument is
+     * {@linkplain Instance#ephemeral ephemeral}, this removes the client's own registration. Otherwise it removes the
+     * persistent instance, whichever client has registered it. Returns normally if there is no such instance.
      */
     void deregisterInstance(ServiceName service, Instance instance);
 
-    /** {@link #deregisterInstance(ServiceName, Instance)} in the default group. */
+    /**
+     * Deregisters an instance from a service of the default group; see
+     * {@link #deregisterInstance(ServiceName, Instance)}.
+     */
     default void deregisterInstance(String service, Instance instance) {
         deregisterInstance(ServiceName.of(service), instance);
     }
 
-    /** {@link #deregisterInstance(ServiceName, Instance)} in the default group and cluster. */
+    /**
+     * Deregisters an ephemeral instance of the default cluster from a service of the default group; see
+     * {@link #deregisterInstance(ServiceName, Instance)}.
+     */
     default void deregisterInstance(String service, String ip, int port) {
         deregisterInstance(ServiceName.of(service), Instance.of(ip, port));
     }
 
     /**
-     * The list of a service. If this client is subscribed to the whole list ({@link View#ALL}), it returns the last known list
-     * at once, also without a connection; otherwise it asks the server. An unknown service has an empty list.
+     * Returns the enabled instances of a service, healthy or not. If this client is subscribed to the whole list
+     * ({@link View#ALL}), it returns the last known list at once, even without a connection; otherwise it asks the
+     * server. An unknown service has an empty list.
      *
-     * <p>If no server responds, it returns the result of the last lookup, marked {@linkplain InstanceList#isStale
-     * stale}, unless a server has denied access since. Without a connection, it does so at once. The client keeps the
-     * most recently used lists for this: at most 1,000, with 100,000 instances in total.
+     * <p>If no server responds, it returns the result of the last lookup, marked
+     * {@linkplain InstanceList#isStale stale}, unless a server has denied access since. Without a connection, it does
+     * so at once. The client keeps the most recently used lists for this: at most 1,000, with 100,000 instances in
+     * total. For other services, it falls back to its {@linkplain RosterClientBuilder#localCache local cache}, if it
+     * has one.
      */
     InstanceList getAllInstances(ServiceName service);
 
-    /** {@link #getAllInstances(ServiceName)} in the default group. */
+    /** Returns the instances of a service of the default group; see {@link #getAllInstances(ServiceName)}. */
     default InstanceList getAllInstances(String service) {
         return getAllInstances(ServiceName.of(service));
     }
 
     /**
-     * The healthy or the unhealthy instances of {@link #getAllInstances(ServiceName)}, without those of weight 0. While the
-     * list {@linkplain InstanceList#isProtected is protected}, all instances count as healthy.
+     * Returns the healthy or the unhealthy instances of {@link #getAllInstances(ServiceName)}, without those of weight
+     * 0. While the list {@linkplain InstanceList#isProtected is protected}, all instances count as healthy.
+     *
+     * @param healthy true for the healthy instances, false for the unhealthy ones
      */
     List<Instance> selectInstances(ServiceName service, boolean healthy);
 
-    /** {@link #selectInstances(ServiceName, boolean)} in the default group. */
+    /**
+     * Returns the healthy or the unhealthy instances of a service of the default group; see
+     * {@link #selectInstances(ServiceName, boolean)}.
+     */
     default List<Instance> selectInstances(String service, boolean healthy) {
         return selectInstances(ServiceName.of(service), healthy);
     }
 
     /**
-     * The next healthy instance by smooth weighted round robin: over time each instance is returned as often as its weight
-     * says. Empty if there is none. It chooses from {@link #getAllInstances(ServiceName)}, also during an outage.
+     * Selects a healthy instance by smooth weighted round robin, so that each instance is returned in proportion to its
+     * weight. It chooses from {@link #selectInstances(ServiceName, boolean)}, even during an outage. Subscribe to the
+     * service first, or each call sends a request.
+     *
+     * @return the instance, or empty if no healthy instance has a weight above 0
      */
     Optional<Instance> selectOneHealthyInstance(ServiceName service);
 
-    /** {@link #selectOneHealthyInstance(ServiceName)} in the default group. */
+    /**
+     * Selects a healthy instance of a service of the default group by weight; see
+     * {@link #selectOneHealthyInstance(ServiceName)}.
+     */
     default Optional<Instance> selectOneHealthyInstance(String service) {
         return selectOneHealthyInstance(ServiceName.of(service));
     }
 
     /**
-     * Subscribes a listener to the list of a service, which need not exist yet. The listener receives the list and every change
-     * of it, across reconnects, until it is unsubscribed or the client is closed. The first list may arrive after this method
-     * has returned. Subscribing an equal listener again has no effect.
+     * Subscribes a listener to the list of a service, which need not exist yet. The listener receives the list and
+     * every change of it, across reconnects, until it is unsubscribed or the client is closed. The first list may
+     * arrive after this method has returned. Subscribing an equal listener again has no effect.
      *
+     * @param view the part of the list that the listener receives
+     * @throws RosterException RESOURCE_EXHAUSTED at a limit of the server, or at the client's limit of 10,000 service
+     *     listeners
      * @see RosterClientBuilder#subscribeOffline
      */
     void subscribe(ServiceName service, View view, ServiceListener listener);
 
-    /** {@link #subscribe(ServiceName, View, ServiceListener)} to the whole list. */
+    /**
+     * Subscribes a listener to all instances of a service; see {@link #subscribe(ServiceName, View, ServiceListener)}.
+     */
     default void subscribe(ServiceName service, ServiceListener listener) {
         subscribe(service, View.ALL, listener);
     }
 
-    /** {@link #subscribe(ServiceName, View, ServiceListener)} to the whole list, in the default group. */
+    /**
+     * Subscribes a listener to all instances of a service of the default group; see
+     * {@link #subscribe(ServiceName, View, ServiceListener)}.
+     */
     default void subscribe(String service, ServiceListener listener) {
         subscribe(ServiceName.of(service), View.ALL, listener);
     }
 
-    /** Ends a subscription. The listener may still receive one event. Returns normally if there is no subscription. */
+    /**
+     * Unsubscribes a listener from a view of a service, without waiting for the server. The listener may still receive
+     * one event. Returns normally if no equal listener is subscribed to that view.
+     */
     void unsubscribe(ServiceName service, View view, ServiceListener listener);
 
-    /** {@link #unsubscribe(ServiceName, View, ServiceListener)} from the whole list. */
+    /**
+     * Unsubscribes a listener from {@link View#ALL} of a service; see
+     * {@link #unsubscribe(ServiceName, View, ServiceListener)}.
+     */
     default void unsubscribe(ServiceName service, ServiceListener listener) {
         unsubscribe(service, View.ALL, listener);
     }
 
-    /** {@link #unsubscribe(ServiceName, View, ServiceListener)} from the whole list, in the default group. */
+    /**
+     * Unsubscribes a listener from {@link View#ALL} of a service of the default group; see
+     * {@link #unsubscribe(ServiceName, View, ServiceListener)}.
+     */
     default void unsubscribe(String service, ServiceListener listener) {
         unsubscribe(ServiceName.of(service), View.ALL, listener);
     }
 
     /**
-     * Like {@link #subscribe(ServiceName, View, ServiceListener)}, but returns a subscription to close. Each call opens a new one,
-     * also for an equal listener, and {@code unsubscribe} does not end it.
+     * Subscribes a listener to a view of a service until the returned subscription is closed. Each call opens a new
+     * subscription, even for an equal listener, and {@code unsubscribe} does not end it.
+     *
+     * @see #subscribe(ServiceName, View, ServiceListener)
      */
     default Subscription watch(ServiceName service, View view, ServiceListener listener) {
         ServiceListener unique = Watches.uniqueForService(listener);
@@ -162,24 +211,33 @@ public interface ServiceRegistry {
         return Watches.endedBy(() -> unsubscribe(service, view, unique));
     }
 
-    /** {@link #watch(ServiceName, View, ServiceListener)} of the whole list. */
+    /**
+     * Opens a closeable subscription to all instances of a service; see
+     * {@link #watch(ServiceName, View, ServiceListener)}.
+     */
     default Subscription watch(ServiceName service, ServiceListener listener) {
         return watch(service, View.ALL, listener);
     }
 
-    /** {@link #watch(ServiceName, View, ServiceListener)} of the whole list, in the default group. */
+    /**
+     * Opens a closeable subscription to all instances of a service of the default group; see
+     * {@link #watch(ServiceName, View, ServiceListener)}.
+     */
     default Subscription watch(String service, ServiceListener listener) {
         return watch(ServiceName.of(service), View.ALL, listener);
     }
 
-    /** All services of the client's namespace whose names start with a prefix, sorted; "" means every service. */
+    /**
+     * Lists the services of the client's namespace whose names start with a prefix, sorted by group and name. An empty
+     * prefix matches every service.
+     */
     List<ServiceName> getServices(String namePrefix);
 
     /**
-     * One page of {@link #getServices(String)}.
+     * Lists one page of the services of the client's namespace whose names start with a prefix.
      *
-     * @param pageSize 1 to 1,000
-     * @param pageToken "" for the first page, then {@link ServicePage#nextPageToken} of the page before
+     * @param pageSize the maximum number of services on the page, 1 to 1,000
+     * @param pageToken "" for the first page, then {@link ServicePage#nextPageToken} of the previous page
      */
     ServicePage getServices(String namePrefix, int pageSize, String pageToken);
 

@@ -20,8 +20,12 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Runs a real, empty server in the process of a test, on free ports of 127.0.0.1. In a static field it serves all tests of the class, in
- * another field one test. Thread: any.
+ * A JUnit extension that runs a real, empty Roster server in the test's JVM, on free ports of 127.0.0.1. In a static
+ * field, one server serves all tests of the class. In an instance field, each test gets its own server. The data is in
+ * a temporary directory, which is deleted when the server stops. Thread-safe.
+ *
+ * <p>Startup grace and self-preservation are off, so that they do not delay removals. Unless the system property
+ * {@code roster.cache.enabled} is set, the extension sets it to false, which turns off the starter's local cache.
  *
  * <pre><code>
  * &#64;RegisterExtension
@@ -57,7 +61,13 @@ public final class RosterExtension
 
     private record Server(AutoCloseable running, int port, Path data) {}
 
-    /** Changes a setting of the server, such as {@code users}, before it starts. */
+    /**
+     * Sets a server setting, and returns this extension. The server validates the setting when it starts.
+     *
+     * @param key the name of the server's option without the leading dashes, such as {@code users}
+     * @param value the value, which is converted with {@code toString()}
+     * @throws IllegalStateException if the server has already started
+     */
     public synchronized RosterExtension with(String key, Object value) {
         if (server != null) {
             throw new IllegalStateException("Cannot set " + key
@@ -68,9 +78,9 @@ public final class RosterExtension
     }
 
     /**
-     * Returns the one extension whose server runs until the JVM ends, for Spring contexts that several test classes
-     * use. The first call starts the server and sets the system property {@code roster.server}, early enough for {@code
-     * spring.config.import}.
+     * Returns the JVM-wide extension, whose server runs until the JVM exits. Use it for Spring contexts that several
+     * test classes share. The first call starts the server and sets the system property {@code roster.server}, early
+     * enough for {@code spring.config.import}.
      *
      * @throws IllegalStateException if the shared server runs with other settings
      */
@@ -102,12 +112,15 @@ public final class RosterExtension
         }));
     }
 
-    /** The address for clients of Roster and of Nacos, such as {@code 127.0.0.1:24512}. */
+    /**
+     * Returns the server's address for Roster and Nacos clients, such as {@code 127.0.0.1:24512}. If the server is not
+     * running, this starts it and blocks until it is ready.
+     */
     public String address() {
         return "127.0.0.1:" + port();
     }
 
-    /** The main port. The server starts now if it does not run yet. */
+    /** Returns the server's main port. If the server is not running, this starts it and blocks until it is ready. */
     public synchronized int port() {
         if (server == null) {
             server = start();

@@ -26,7 +26,13 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** The beans of Roster. Those for Spring Cloud, Micrometer and the actuator exist if the application has these libraries. */
+/**
+ * Auto-configures a {@link RosterClient}, the registration of the application and the refresh of imported
+ * configurations. It applies if {@code roster.server} is set or a {@link RosterConnectionDetails} bean exists, unless
+ * {@code roster.enabled} is false. If the application defines its own client bean, that bean is used.
+ *
+ * <p>The beans for Spring Cloud, Micrometer and Actuator are added if those libraries are on the class path.
+ */
 @AutoConfiguration(
         beforeName = {
             "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",

@@ -14,7 +14,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Spring Cloud applies this to the context of each service. It is public only because the code that Spring AOT generates
+ * Supplies Spring Cloud LoadBalancer with the instance lists that Roster pushes. Spring Cloud applies this
+ * configuration to the child context of each service. It is public only because the code that Spring AOT generates
  * names it; applications do not use it.
  */
 public final class RosterLoadBalancerConfiguration {

@@ -1,6 +1,9 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-/** Connects a Spring Boot application to Roster as soon as {@code roster.server} is set. */
+/**
+ * The Spring Boot starter, which registers the application, discovers services and imports configurations. To turn it
+ * on, set {@code roster.server} or define a {@link io.roster.spring.RosterConnectionDetails} bean.
+ */
 @NullMarked
 package io.roster.spring;
 

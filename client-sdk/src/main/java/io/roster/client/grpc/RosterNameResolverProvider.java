@@ -27,17 +27,18 @@ import org.jspecify.annotations.Nullable;
  * Parameters of the target, as in {@code roster:///orders?group=east&cluster=a,b}:
  *
  * <ul>
- *   <li>{@code namespace}, {@code group}: those of the service; by default the namespace of the client and {@code DEFAULT_GROUP}
+ *   <li>{@code namespace}, {@code group}: where the service is; by default, the client's namespace and
+ *       {@code DEFAULT_GROUP}
  *   <li>{@code cluster}: only instances of these clusters
  *   <li>{@code prefer}: as long as an instance of this cluster can be reached, the others get no calls
- *   <li>{@code healthy=false}: unhealthy instances, too
+ *   <li>{@code healthy=false}: includes unhealthy instances
  * </ul>
  *
- * <p>An instance can bring a service configuration of gRPC for all callers, in JSON, in its metadata {@code grpc.service-config};
- * if several do, the one of the first address applies. Thread: any.
+ * <p>An instance can provide a gRPC service config for all consumers, as JSON in its metadata entry
+ * {@code grpc.service-config}. If several do, that of the first instance in the list applies. Thread-safe.
  */
 public final class RosterNameResolverProvider extends NameResolverProvider {
-    /** The scheme of the targets. */
+    /** The URI scheme of the targets that this provider resolves, as in {@code roster:///orders}. */
     public static final String SCHEME = "roster";
 
     private static final int PRIORITY = 5;
@@ -45,9 +46,9 @@ public final class RosterNameResolverProvider extends NameResolverProvider {
     private final RosterClient client;
 
     /**
-     * Most programs call {@link #register}.
+     * Creates a provider without registering it with gRPC. Most applications call {@link #register} instead.
      *
-     * @param client must stay open as long as there are channels; the caller closes it
+     * @param client must stay open while channels use the provider, which does not close it
      */
     public RosterNameResolverProvider(RosterClient client) {
         this.client = client;
@@ -56,7 +57,7 @@ public final class RosterNameResolverProvider extends NameResolverProvider {
     /**
      * Registers a provider with gRPC, for all channels that are created from now on.
      *
-     * @param client must stay open as long as there are channels; the caller closes it
+     * @param client must stay open while channels use the provider, which does not close it
      * @return the provider, which {@link NameResolverRegistry#deregister} removes
      */
     public static RosterNameResolverProvider register(RosterClient client) {
@@ -89,7 +90,10 @@ public final class RosterNameResolverProvider extends NameResolverProvider {
         return List.of(InetSocketAddress.class);
     }
 
-    /** Errors in a target are reported to its calls, not thrown. */
+    /**
+     * Creates a resolver for a {@code roster} target, or returns null for another scheme. A malformed target does not
+     * throw; the channel's calls fail with UNAVAILABLE.
+     */
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
         return SCHEME.equals(target.getScheme()) ? new RosterNameResolver(client, target, args) : null;

@@ -9,11 +9,13 @@ import io.grpc.Status;
 import java.util.Map;
 
 /**
- * The load-balancing policy {@code roster_weighted}: each instance gets calls as often as its weight says. Its configuration can
- * name a {@code preferredCluster}. gRPC finds this class by a file in {@code META-INF/services}. Thread: any.
+ * Provides the gRPC load-balancing policy {@code roster_weighted}, which distributes calls in proportion to the weights
+ * of the instances. If its configuration names a {@code preferredCluster}, other clusters get calls only while no
+ * instance of that cluster is reachable. gRPC loads this class through {@link java.util.ServiceLoader}, so applications
+ * need not create it. Thread-safe.
  */
 public final class WeightedLoadBalancerProvider extends LoadBalancerProvider {
-    /** The name of the policy in a service configuration. */
+    /** The name of the policy in a gRPC service config. */
     public static final String POLICY = "roster_weighted";
 
     static final String PREFERRED_CLUSTER = "preferredCluster";
@@ -40,7 +42,9 @@ public final class WeightedLoadBalancerProvider extends LoadBalancerProvider {
         return new WeightedLoadBalancer(helper);
     }
 
-    /** The parsed configuration is the name of the preferred cluster; empty if there is none. */
+    /**
+     * Parses the policy's configuration into the name of the preferred cluster, or an empty string if it names none.
+     */
     @Override
     public ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
         Object cluster = config.get(PREFERRED_CLUSTER);
