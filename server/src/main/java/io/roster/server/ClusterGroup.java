@@ -80,7 +80,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     /** The others reject a new server until their files have it. Kubernetes needs up to 90 s to update a mounted file. */
     private static final long FILE_JOIN_TIMEOUT_MS = 300_000;
 
-    /** So the first reads of a sound member need no warning. */
+    /** How long the startup waits for a quorum, so that the first reads of a healthy member are not marked as stale. */
     private static final long FIRST_READ_TIMEOUT_MS = 1_000;
 
     private static final long BALANCE_MS = 1_000;
@@ -174,7 +174,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         ClusterGroup group = base.resources().add(new ClusterGroup(base, source));
         group.checkReleases();
         if (base.durable() != null) {
-            // Before the saved state, with which a clone would announce the instances that its original once had.
+            // Check before the registry snapshot is restored, or a cloned server would replicate outdated instances.
             RatisLog.rejectCopy(DurableStore.directoryIn(base.config().dataDirectory()), group.logMembers);
         }
         return group;
@@ -193,7 +193,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 new ClusterKey(key, keys.directory(), () -> known.present().members(), base.workers()), self);
     }
 
-    /** Called before any data is opened, so that a rejected server can still be started with the previous release. */
+    /**
+     * Checks that the other members run compatible releases. Called before any data is opened, so that a rejected
+     * server can still be started with the previous release.
+     */
     private void checkReleases() throws IOException {
         Threads.await(port.askVersions(List.copyOf(calls.all().values()), logMembers.size()), "asking for versions");
         port.checkReleases(logMembers.size());
@@ -287,8 +290,9 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     /**
-     * Without an open log there is no cluster version, and only a member that has reported the previous release counts.
-     * Otherwise a member that restarts without a quorum would reject the clients that it had before.
+     * Updates {@link #hasOlderMember}. Without an open log there is no cluster version, and only a member that has
+     * reported the previous release counts. Otherwise a member that restarts without a quorum would reject the clients
+     * that it had before.
      */
     private void noteVersion() {
         int version = base.logView().clusterVersion();

@@ -62,7 +62,10 @@ final class Features {
     private final List<Feature> all = new ArrayList<>();
     private final List<ProtectedService> services = new ArrayList<>();
 
-    /** The same for the gRPC port. The main port closes all its routes by itself. */
+    /**
+     * The services for the gRPC port, with those of the protocols behind a {@link DismissalGate}. The main port needs
+     * no gate, because it closes all its routes itself.
+     */
     private final List<ProtectedService> gatedServices = new ArrayList<>();
 
     /** @param mainPort the number of the main port; it is asked only when the port is bound */
@@ -143,7 +146,7 @@ final class Features {
         return dns;
     }
 
-    /** What fails in the background. */
+    /** The current failures of background work, for operators. */
     List<Problem> problems() {
         return Problem.traced(Streams.concat(
                         data.problems().stream(),

@@ -54,14 +54,14 @@ public final class RosterServer implements AutoCloseable {
             MemberSource members = config.cluster().members();
             group = members == null ? ServerGroup.ALONE : ClusterGroup.open(base, members);
             data = ServerData.open(base, group);
-            // After the saved state: the others take what this server sends first for all that it has.
+            // Restore the registry snapshot first: peers treat the first registrations that they get as complete.
             group.connect(data.saved().isOn());
             PortConfigs portConfigs = PortConfigs.of(base);
             features = new Features(base, group, data, portConfigs, this::state, this::port);
-            // Before the long wait: a port that is in use ends the start at once.
+            // Bind before joining, which can take long, so that a port in use fails the startup at once.
             ports = new ServerPorts(base, portConfigs, features, this::state);
             group.join(data.durable(), ports::acceptHealthChecks);
-            // After the wait, which may take longer than startup grace lasts.
+            // Begin the startup grace after joining, which could otherwise use it up.
             node.start(data.saved().earlier());
             node.registry().whenPublished().join();
             data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
@@ -71,7 +71,7 @@ public final class RosterServer implements AutoCloseable {
             base.files().start(FILE_CHECK_MS);
             ports.accept();
             isReady = true;
-            // Last: now the others send clients here.
+            // This comes last, because the other members then redirect clients to this server.
             group.serve(features.protocols(), ports::accept, ports::acceptHealthChecks);
             features.forEach(Feature::start);
             ports.logSettings();
@@ -81,12 +81,15 @@ public final class RosterServer implements AutoCloseable {
         }
     }
 
-    /** The log stores who the members are, and calls them. So its store is built before them, and opened after them. */
+    /**
+     * The peers of the Raft log. The store gets them lazily, because the group needs the store to read the member list,
+     * and the store needs the group to call the members.
+     */
     private LogPeers logPeers() {
         return group.log();
     }
 
-    /** The registry is built before the group, but checks no metadata until that exists. */
+    /** Whether a member runs an older release. The registry asks lazily, because it is built before the group. */
     private boolean hasOlderMember() {
         return group.hasOlderMember();
     }
@@ -102,17 +105,17 @@ public final class RosterServer implements AutoCloseable {
         return node.isResponsive() ? ServerState.READY : ServerState.UNRESPONSIVE;
     }
 
-    /** Creates a builder with the default configuration, except that the state is not saved. */
+    /** Creates a builder with the defaults of an embedded server, which {@link Builder} describes. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** For tests of what no call shows. */
+    /** The server's features, for tests of state that no API exposes. */
     Features features() {
         return features;
     }
 
-    /** The main port that was bound: HTTP. */
+    /** The main port that was bound, which serves HTTP and gRPC. */
     public int port() {
         return ports.http().port();
     }
@@ -165,9 +168,9 @@ public final class RosterServer implements AutoCloseable {
     }
 
     /**
-     * The configuration of a server that is about to start. Unlike the program, a server within another program writes no
-     * files unless {@link Setting#WARM_START} or {@link Setting#DURABLE} is set, and checks only instances of this machine
-     * unless {@link Setting#CHECKED_NETWORKS} is set. Not thread-safe.
+     * The configuration of a server that is about to start. Unlike {@code roster server}, an embedded server writes no
+     * files unless {@link Setting#WARM_START} or {@link Setting#DURABLE} is set, and checks only instances of this
+     * machine unless {@link Setting#CHECKED_NETWORKS} is set. Not thread-safe.
      */
     public static final class Builder {
 
@@ -200,7 +203,7 @@ public final class RosterServer implements AutoCloseable {
         }
 
         /**
-         * Starts the server.
+         * Starts the server, and blocks until it accepts clients.
          *
          * @throws ConfigException if a value is invalid
          * @throws IOException if a port cannot be bound, or if a file of the configuration is invalid or unreadable
@@ -209,7 +212,7 @@ public final class RosterServer implements AutoCloseable {
             return start(UnaryOperator.identity());
         }
 
-        /** For tests that turn the time: {@code clock} wraps each loop of the registry. */
+        /** Starts the server for a test with a manual clock: {@code clock} wraps each loop of the registry. */
         RosterServer start(UnaryOperator<EventLoop> clock) throws IOException {
             return new RosterServer(config.with(changes), clock);
         }

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the other parts of a server stand on: its settings, threads, registry, durable store and security.
+ * The parts that the rest of a server depends on: its settings, threads, registry, durable store and security.
  *
  * @param tls null for plain text
  * @param durable null if the server keeps no durable data. It is empty until {@link ServerData} opens it.
@@ -57,7 +57,11 @@ record ServerBase(
 
     private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
 
-    /** @param peers the servers that share the Raft log; asked only when the log is opened */
+    /**
+     * Creates the parts, and adds those that must be closed to {@code resources}.
+     *
+     * @param peers the servers that share the Raft log; asked only when the log is opened
+     */
     static ServerBase open(
             ServerConfig config,
             Resources resources,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * What a server keeps on its disk.
  *
  * @param durable null if it keeps no durable data
- * @param commands writes a command to the durable log if it belongs there, and applies it
+ * @param commands writes a command to the Raft log if it belongs there, and applies it
  * @param journal belongs to the migration, but must follow the log from its first entry
  */
 record ServerData(
@@ -31,7 +31,7 @@ record ServerData(
         SavedState saved,
         AuditStore audit) {
 
-    /** Restores the saved state, and begins to restore the durable data. */
+    /** Restores the registry snapshot, and begins to restore the durable data. */
     static ServerData open(ServerBase base, ServerGroup group) throws IOException {
         ServerConfig config = base.config();
         RegistryNode node = base.node();
@@ -60,7 +60,7 @@ record ServerData(
         return new ServerData(base.durable(), commands, journal, saved, audit);
     }
 
-    /** See {@link DurableStore#isCopying}. */
+    /** Whether this server still has to copy the durable data from another member. */
     boolean isCopying() {
         return durable != null && durable.isCopying();
     }

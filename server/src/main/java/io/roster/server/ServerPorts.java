@@ -48,7 +48,7 @@ final class ServerPorts {
         closeSlowConsumers(ports.clients().unread());
     }
 
-    /** Answers only the questions whether the server lives and is ready. */
+    /** Serves only the liveness and readiness checks on the main port. */
     void acceptHealthChecks() {
         http.acceptWhileStarting(features.whileStarting());
     }
@@ -65,7 +65,7 @@ final class ServerPorts {
         log.info("settings that differ from their defaults: {}", config.changed());
     }
 
-    /** Accepts no more calls, and sends the clients away. */
+    /** Stops accepting gRPC calls, and asks the clients to reconnect. */
     void drain() {
         features.protocols().forEach(Protocol::beforeDrain);
         grpc.drain();
@@ -80,7 +80,7 @@ final class ServerPorts {
         return grpc;
     }
 
-    /** 0 if DNS is off. */
+    /** The DNS port that was bound, or 0 if DNS is off. */
     int dnsPort() {
         return dns == null ? 0 : dns.port();
     }

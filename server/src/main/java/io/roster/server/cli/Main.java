@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** The main program: runs a command, or a server until the process is stopped. */
+/** The entry point: runs a command, or a server until the process is stopped. */
 public final class Main {
 
     private static final int EXIT_FAILED = 1;
@@ -100,7 +100,10 @@ public final class Main {
         }
     }
 
-    /** Without a command, the program is the server. */
+    /**
+     * Whether the arguments start a server: they name {@code server} or no command, and ask for neither help nor the
+     * version.
+     */
     private static boolean startsServer(List<String> arguments) {
         return arguments.isEmpty()
                 || ((arguments.get(0).equals("server") || arguments.get(0).startsWith("-"))

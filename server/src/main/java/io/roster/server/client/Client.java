@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedClient, RemoteClient {
 
-    /** A client with more instances registers them for other applications. */
+    /**
+     * A client with more registrations is assumed to register for other applications, so it takes no name from them.
+     */
     private static final int MAX_OWN = 1_000;
 
     private final String id;
 
-    /** The last registration that was added; the others are linked to it. */
+    /** The head of the linked list of registrations: the one that was added last. */
     private @Nullable ClientRegistration lastAdded;
 
     private int registrationCount;
     private boolean closed;
 
-    /** The first in alphabetical order of the applications that its registrations have named, or empty. */
+    /** The alphabetically first application name in the client's registrations, or empty. */
     private String registeredApp = "";
 
     private volatile @Nullable CloseReason ending;
@@ -48,32 +50,39 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         this.lastActiveMs = nowMs;
     }
 
-    /** Unique among the clients of this server. */
+    /** The client's ID, which is unique among the clients of this server. */
     public final String id() {
         return id;
     }
 
-    /** The number of its stream to this server, which grows with each takeover; 0 if it has no session or has not returned yet. */
+    /**
+     * The number of the client's current stream within its session, which grows with each takeover. It is 0 if the
+     * client has no session, or was restored and has not reconnected yet.
+     */
     public int sessionNumber() {
         return 0;
     }
 
+    /** The client's protocol, address and labels, as of its latest connection. */
     public final ClientInfo info() {
         return info;
     }
 
-    /** The name of the user, token or certificate to which it counts, or empty. */
+    /** The name of the user, token or certificate whose quota the client uses, or empty. */
     public final String principal() {
         PrincipalUsage ofPrincipal = usage;
         return ofPrincipal == null ? info.principal() : ofPrincipal.principal();
     }
 
-    /** The name that it has sent, else the one from its registrations, also after their removal; else empty. */
+    /**
+     * The application name that the client has sent. If it has sent none, this is the name in its registrations, even
+     * after their removal, or else empty.
+     */
     public final synchronized String application() {
         return ClientInfo.isAppName(info.app()) ? info.app() : Text.shown(registeredApp);
     }
 
-    /** How it has ended; null while it is connected or in its grace period, and if it was only idle. */
+    /** Why the client has ended. Null while it is connected or in its grace period, and if it was removed as idle. */
     public final @Nullable CloseReason ending() {
         return ending;
     }
@@ -86,17 +95,17 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         info = newInfo;
     }
 
-    /** Where its program accepts connections. */
+    /** Which of the client's instances have accepted a probe. Crash detection compares later probes with this. */
     public final Reachability reachability() {
         return reachability;
     }
 
-    /** The result of the server's connections to the client's instances. */
+    /** Records the result of probing the client's instances. */
     public final synchronized void reachability(Reachability.State state, Set<Reachability.Address> accepted) {
         reachability = Reachability.of(state, accepted);
     }
 
-    /** The server is going to connect to the client's instances; false if it is doing so already. */
+    /** Marks the client's instances as being probed. Returns false if they are marked already. */
     public final synchronized boolean startReachabilityTest() {
         if (reachability.state() == Reachability.State.TESTING) {
             return false;
@@ -110,7 +119,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return lastActiveMs;
     }
 
-    /** The client has sent something. */
+    /** Records that the client has sent something, at a time on the server's monotonic clock. */
     public final void touch(long nowMs) {
         lastActiveMs = nowMs;
     }
@@ -166,12 +175,12 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         }
     }
 
-    /** What all clients of its principal use together, or null if it is not connected. */
+    /** What all clients of this client's principal use together, or null if the client counts toward no quota. */
     public final @Nullable PrincipalUsage usage() {
         return usage;
     }
 
-    /** The client counts to another principal from now on, with all that it has. */
+    /** Moves the counts of the client's registrations and subscriptions to another principal's quota. */
     final synchronized void usage(PrincipalUsage newUsage) {
         PrincipalUsage former = usage;
         if (former != null) {
@@ -205,7 +214,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return subscriptions;
     }
 
-    /** Counts further subscriptions or, with a negative number, fewer. */
+    /** Adds to the subscription count of the client and its principal. A negative number subtracts. */
     public final synchronized void addSubscriptions(int more) {
         subscriptions += more;
         PrincipalUsage ofPrincipal = usage;
@@ -225,7 +234,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return isFirst;
     }
 
-    /** The client has sent something; false if it has ended. */
+    /** Records activity, so that {@link #closeIfIdle} keeps the client. Returns false if it has already ended. */
     final synchronized boolean stayOpen(long nowMs) {
         if (!closed) {
             lastActiveMs = nowMs;
@@ -233,7 +242,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return !closed;
     }
 
-    /** Whether it has ended. Its registrations may stay a little longer. */
+    /** Whether the client has ended. Its registrations may stay a little longer. */
     public final synchronized boolean isClosed() {
         return closed;
     }

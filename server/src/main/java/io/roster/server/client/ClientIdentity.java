@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the other servers of a cluster know of a client.
  *
- * @param principal the name of the principal that it counts to, or empty
+ * @param principal the name of the principal whose quota the client uses, or empty
  * @param isLeased whether heartbeats keep its registrations; otherwise its stream does
  * @param session the session by which a stream to another server may take it over, or null if none may
  */

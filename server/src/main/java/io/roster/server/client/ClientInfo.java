@@ -44,7 +44,7 @@ public record ClientInfo(
                         (first, same) -> first));
     }
 
-    /** A client that reports neither its address nor its process. */
+    /** Describes a client that reports neither its address nor its process. */
     public ClientInfo(
             String protocol,
             String address,
@@ -56,7 +56,7 @@ public record ClientInfo(
         this(protocol, address, "", "", principal, app, sdk, labels, connectedAtMs);
     }
 
-    /** The same if its principal is not known. */
+    /** Describes a client whose principal is not known, and that reports neither its address nor its process. */
     public ClientInfo(
             String protocol, String address, String app, String sdk, Map<String, String> labels, long connectedAtMs) {
         this(protocol, address, "", app, sdk, labels, connectedAtMs);
@@ -67,7 +67,7 @@ public record ClientInfo(
         return !app.isEmpty() && !app.equals("unknown") && !app.equals("-");
     }
 
-    /** This client with the IP address and the process ID that it reports. Both may be any string. */
+    /** Returns a copy with the IP address and the process ID that the client reports. Both may be any string. */
     public ClientInfo reporting(String ip, String processId) {
         return new ClientInfo(
                 protocol,
@@ -91,16 +91,19 @@ public record ClientInfo(
         return hosts().own();
     }
 
-    /** Its own IP address with the port of its connection. */
+    /** The client's {@linkplain #ownHost own IP address} with the port of its connection. */
     public String ownAddress() {
         return reportedHost.isEmpty() ? address : reportedHost + address.substring(host().length());
     }
 
+    /** The client's trusted and reported IP addresses. */
     public ClientHosts hosts() {
         return new ClientHosts(host(), reportedHost);
     }
 
-    /** The zone in its labels, or empty. Nacos clients put a prefix before the labels of their applications. */
+    /**
+     * The zone in the client's labels, or empty. Nacos clients put a prefix before the labels of their applications.
+     */
     public String zoneLabel() {
         return labels.getOrDefault("zone", labels.getOrDefault("app_zone", ""));
     }

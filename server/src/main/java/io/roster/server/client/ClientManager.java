@@ -31,7 +31,7 @@ public final class ClientManager {
 
     private static final Logger log = LoggerFactory.getLogger(ClientManager.class);
 
-    /** How long a client of an address without registrations is kept. */
+    /** How long an idle {@link IpPortBasedClient} without registrations is kept. */
     static final long IDLE_MS = 30_000;
 
     /** How often {@link #removeIdleAddresses} should be called. */
@@ -66,9 +66,11 @@ public final class ClientManager {
     private final LongSupplier clockMs;
 
     /**
+     * Creates a manager without clients.
+     *
      * @param maxClients how many clients there may be at once
      * @param release removes the registrations of an ended client; must not block
-     * @param pauses gives clients time to come back after a pause of the server
+     * @param pauses gives clients time to reconnect after a process pause of the server
      * @param usages counts what the clients of each principal use
      * @param clockMs the server's monotonic clock
      */
@@ -120,7 +122,8 @@ public final class ClientManager {
     }
 
     /**
-     * The error for a client that was not added.
+     * Creates the RESOURCE_EXHAUSTED error for a rejected client. It names the limit that was reached: the principal's
+     * quota or {@code max-clients}.
      *
      * @param principal the name of the client's principal, or empty
      */
@@ -138,7 +141,7 @@ public final class ClientManager {
         return !isFull() && usage.addClient() && addCounted(client, usage);
     }
 
-    /** Adds a client of the saved state, however many there are; false if there is one with this id. */
+    /** Adds a client from the registry snapshot, ignoring the limits. Returns false if its ID is in use. */
     boolean restore(ConnectionBasedClient client) {
         PrincipalUsage usage = usages.of(client.info().principal());
         usage.countClient();
@@ -158,7 +161,7 @@ public final class ClientManager {
     }
 
     /**
-     * The client of an address, created if it does not exist; it counts as active now.
+     * Finds or creates the client that owns the leases of an address, and records it as active.
      *
      * @param id see {@link IpPortBasedClient#idOf}
      * @return null if there are too many clients
@@ -167,7 +170,7 @@ public final class ClientManager {
         return ipPort(id, info, nowMs, true);
     }
 
-    /** The client of an address in the saved state, created however many clients there are. */
+    /** Finds or creates the client of an address from the registry snapshot, ignoring the limits. */
     IpPortBasedClient restoredIpPort(String id, ClientInfo info, long nowMs) {
         return Objects.requireNonNull(ipPort(id, info, nowMs, false));
     }
@@ -198,8 +201,8 @@ public final class ClientManager {
     }
 
     /**
-     * The client that owns the persistent instances of an address, created if it does not exist. It does not count to the
-     * limits of clients, because it is no program.
+     * Finds or creates the client that owns the persistent instances of an address. It represents stored data rather
+     * than a running application, so it does not count toward the client limits.
      *
      * @param id see {@link IpPortBasedClient#idOfPersistent}
      */
@@ -234,25 +237,31 @@ public final class ClientManager {
         return usages;
     }
 
-    /** The client with this id, or null. It may belong to another server of the cluster. */
+    /**
+     * Finds a client by its ID, or returns null. If this server has no such client with registrations, the result may
+     * be a {@link RemoteClient}.
+     */
     public @Nullable Client find(String id) {
         Client client = clients.get(id);
         return client == null || client.registrationCount() == 0 ? elsewhere.find(id, client) : client;
     }
 
+    /** The replicas of the clients that are connected to other members. */
     public ClientsElsewhere elsewhere() {
         return elsewhere;
     }
 
+    /** The grace periods of the clients whose streams have broken. */
     public GracePeriods gracePeriods() {
         return gracePeriods;
     }
 
+    /** Tracks whether clients are expected to reconnect after a restart or the loss of a member. */
     public Reconnects reconnects() {
         return reconnects;
     }
 
-    /** An id for a new session that cannot be guessed. */
+    /** Generates a random session ID that cannot be guessed. */
     public byte[] newSession() {
         byte[] id = new byte[SESSION_BYTES];
         random.nextBytes(id);
@@ -260,7 +269,7 @@ public final class ClientManager {
     }
 
     /**
-     * Gives the client of a session another stream. Its earlier stream, which may only seem alive, is ended.
+     * Resumes a session on a new stream. Ends the client's previous stream, which may have broken unnoticed.
      *
      * @param gracePeriodMs how long the client may be without a stream from now on
      * @param then runs, on any thread, when no message of the earlier stream can take effect any more; may run at once
@@ -279,10 +288,10 @@ public final class ClientManager {
     }
 
     /**
-     * Takes over a client whose session belongs to another server of the cluster. Its registrations still belong to that server:
-     * see {@link #elsewhere}.
+     * Takes over a client whose session belongs to another server of the cluster. Its registrations still belong to
+     * that server: see {@link #elsewhere}.
      *
-     * @return null if no other server has a client with this session, or if there is no room for it here
+     * @return null if no other server has a client with this session, or if {@link #open} rejects the client
      */
     public @Nullable ConnectionBasedClient adopt(
             SessionHash session, ClientStream stream, ClientInfo info, long nowMs, long gracePeriodMs) {
@@ -295,7 +304,10 @@ public final class ClientManager {
         return open(client) ? client : null;
     }
 
-    /** The highest number that a stream of this session is known to have had, with any server. */
+    /**
+     * The highest {@linkplain Client#sessionNumber session number} that this session is known to have had at any
+     * member.
+     */
     public int highestNumber(SessionHash session) {
         ConnectionBasedClient own = sessions.get(session);
         return elsewhere.of(session).stream()
@@ -307,7 +319,7 @@ public final class ClientManager {
     /**
      * Gives a client that was taken over its next session number.
      *
-     * @param requested the number that the client has chosen, or 0
+     * @param requested the number that the client has chosen, or 0 for one above {@link #highestNumber}
      */
     public void renumber(ConnectionBasedClient client, int requested) {
         int highest = highestNumber(Objects.requireNonNull(client.session()));
@@ -353,7 +365,7 @@ public final class ClientManager {
     }
 
     /**
-     * Removes clients of addresses that have no registrations and were not active for 30 s. Checks
+     * Removes each {@link IpPortBasedClient} that has no registrations and has been idle for 30 s. Checks
      * {@value #CHECKED_AT_ONCE} clients, and the following ones when called again. Must always be called on the same
      * loop.
      */
@@ -382,12 +394,12 @@ public final class ClientManager {
         }
     }
 
-    /** The clients whose ids come after {@code id}, sorted by id. */
+    /** A live view of this server's clients whose IDs sort after {@code id}, in that order. An empty ID selects all. */
     public Collection<Client> after(String id) {
         return clients.tailMap(id, false).values();
     }
 
-    /** How many clients have connected or come back since the start. */
+    /** How many times a client has connected or reconnected since the server started. */
     public long connectCount() {
         return connects.sum();
     }

@@ -23,7 +23,7 @@ public abstract class ClientRegistration {
         this.sessionNumber = sessionNumber;
     }
 
-    /** The {@link Client#sessionNumber} with which the client has last sent it. */
+    /** The {@link Client#sessionNumber} with which the client has last sent this registration. */
     public final int sessionNumber() {
         return sessionNumber;
     }

@@ -6,14 +6,13 @@ package io.roster.server.client;
 public interface ClientStream {
 
     /**
-     * Another stream has taken the client over: ends this one without removing what the client has registered, and then
-     * runs a task, when no message of this stream can take effect any more. Called at most once. Any thread.
+     * Ends this stream after another one has taken the client over, and keeps the client's registrations. Called at
+     * most once. Any thread.
+     *
+     * @param then runs when no message of this stream can take effect any more
      */
     void handOver(Runnable then);
 
-    /**
-     * The client has connected to another server of the cluster, which has its registrations now: ends this stream soon. Any
-     * thread.
-     */
+    /** Ends this stream soon, because the client has moved its registrations to another member. Any thread. */
     default void endSoon() {}
 }

@@ -21,7 +21,10 @@ public final class ClientsElsewhere {
         this.clients = clients;
     }
 
-    /** The client with this id, or null. One that has registrations comes before one that has none. */
+    /**
+     * Chooses between this server's client {@code own} and the replicas with its ID, preferring a replica that has
+     * registrations. Returns null if there is neither.
+     */
     @Nullable
     Client find(String id, @Nullable Client own) {
         Client client = own;
@@ -45,8 +48,8 @@ public final class ClientsElsewhere {
     }
 
     /**
-     * Another server of the cluster is lost: ends those of its clients that it still had, in slices. They end in the order of their
-     * ids, so that self-preservation holds back the same removals on all servers.
+     * Ends the remaining clients of a lost member, in slices. They end in the order of their IDs, so that
+     * self-preservation suspends the same evictions on all members.
      */
     public void end(RemoteClients home, EventLoop loop) {
         loop.run(() -> loop.forEachInSlices(home.all().iterator(), ENDED_AT_ONCE, this::end, () -> homes.remove(home)));
@@ -60,7 +63,7 @@ public final class ClientsElsewhere {
                 "it did not reconnect after " + client.home().member() + " was lost");
     }
 
-    /** What other servers of the cluster have of the client with this session. */
+    /** The replicas of the client with this session, one for each run of another member that still has the client. */
     public List<RemoteClient> of(SessionHash session) {
         List<RemoteClient> found = new ArrayList<>(0);
         for (RemoteClients home : homes) {

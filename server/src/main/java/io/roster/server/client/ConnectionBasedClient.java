@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     '--- closing, or no grace ---> closed &lt;-'
  * </pre>
  *
- * <p>Thread: any. The stream and the grace period are guarded by this object's monitor, so that of a stream that ends,
- * a stream that takes over and a timer, one comes first and the others see its effect.
+ * <p>Thread: any. The stream and the grace period are guarded by this object's monitor. It serializes the end of a
+ * stream, a takeover and the timer of the grace period.
  */
 public final class ConnectionBasedClient extends Client {
 
@@ -28,22 +28,24 @@ public final class ConnectionBasedClient extends Client {
     private long gracePeriodMs;
     private volatile int sessionNumber;
 
-    /** The highest session number that it is known to have had with any server. */
+    /** The highest session number that the client is known to have had with any server. */
     private int highestNumber;
 
-    /** Whether it was restored from a snapshot and has not come back yet. */
+    /** Whether the client was restored from the registry snapshot and has not reconnected yet. */
     private boolean isAwaitingReturn;
 
     /** A stream that breaks before this moment is a failed reconnect; see {@link Reconnects}. */
     private long steadyAtMs = Long.MIN_VALUE;
 
-    /** A client that ends with its stream and cannot be taken over. */
+    /** Creates a client that ends with its stream and cannot be taken over. */
     public ConnectionBasedClient(String id, ClientInfo info, long nowMs) {
         this(id, info, nowMs, null, null, 0);
     }
 
     /**
-     * @param id not that of an address: heartbeats would find this client instead of their own
+     * Creates a client with a stream and a grace period.
+     *
+     * @param id must not have the form of {@link IpPortBasedClient#idOf}, or heartbeats would find this client
      * @param session the session by which another stream may take the client over, or null if none may
      * @param stream the client's stream
      * @param gracePeriodMs how long the client may be without a stream
@@ -66,7 +68,7 @@ public final class ConnectionBasedClient extends Client {
         this.gracePeriodMs = gracePeriodMs;
     }
 
-    /** A client that was restored from a snapshot and has no stream yet. */
+    /** Creates a client from the registry snapshot. It has no stream until it reconnects. */
     public static ConnectionBasedClient restored(
             String id, ClientInfo info, long nowMs, @Nullable SessionHash session, long gracePeriodMs) {
         ConnectionBasedClient client = new ConnectionBasedClient(id, info, nowMs, session, null, gracePeriodMs);
@@ -84,7 +86,7 @@ public final class ConnectionBasedClient extends Client {
         return gracePeriodMs;
     }
 
-    /** Whether it was restored from a snapshot and has not come back yet. */
+    /** Whether the client was restored from the registry snapshot and has not reconnected yet. */
     public synchronized boolean isAwaitingReturn() {
         return isAwaitingReturn;
     }
@@ -94,12 +96,15 @@ public final class ConnectionBasedClient extends Client {
         return isAwaitingReturn ? gracePeriod : null;
     }
 
-    /** Whether only {@link Reconnects#isInMinority} keeps it. */
+    /**
+     * Whether the grace period has expired, and the client is kept only because this server is in the minority of a
+     * network partition; see {@link Reconnects#isInMinority}.
+     */
     public synchronized boolean isOverdue() {
         return gracePeriod != null && gracePeriod.isOverdue;
     }
 
-    /** When its stream broke, on the server's monotonic clock, or null while it has one. */
+    /** When the client's stream broke, on the server's monotonic clock, or null while it has one. */
     public synchronized @Nullable Long disconnectedAtMs() {
         return gracePeriod == null ? null : (Long) gracePeriod.startMs();
     }
@@ -134,12 +139,12 @@ public final class ConnectionBasedClient extends Client {
         return true;
     }
 
-    /** The client comes from another server, or from an earlier run of this one. */
+    /** Records that the client has reconnected from another member, or after a restart of this server. */
     public synchronized void onReconnect(long nowMs) {
         steadyAtMs = nowMs + Reconnects.STEADY_MS;
     }
 
-    /** Whether none of its streams has lasted since {@link #onReconnect}. */
+    /** Whether no stream of the client has stayed open for {@link Reconnects#STEADY_MS} after {@link #onReconnect}. */
     synchronized boolean isReconnecting(long nowMs) {
         return (gracePeriod == null ? nowMs : gracePeriod.startMs()) < steadyAtMs;
     }
@@ -158,10 +163,10 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
-     * The client has registered or deregistered something with another server of the cluster: ends its stream. If it still uses this
-     * stream, it connects again and repeats its registrations.
+     * Ends the client's stream, because the client has registered or deregistered an instance at another member. If the
+     * client still uses this stream, it reconnects and repeats its registrations.
      *
-     * @param number its session number there
+     * @param number the client's session number at the other member
      */
     public void onSeenElsewhere(int number) {
         ClientStream former;
@@ -175,10 +180,11 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
-     * The client's stream has broken.
+     * Starts the grace period after a stream has broken. A client without registrations ends at once.
      *
-     * @param leastMs the length of the grace period if the client has asked for less
-     * @return the grace period that begins now, of 0 ms if the client has ended instead; null if it has another stream
+     * @param leastMs the minimum grace period, even if the client has asked for less
+     * @return the new grace period, of 0 ms if this call has ended the client; null if the client has another stream,
+     *     is already in a grace period or had already ended
      */
     synchronized @Nullable GracePeriod startGracePeriod(@Nullable ClientStream broken, long nowMs, long leastMs) {
         if (isClosed() || stream != broken || gracePeriod != null) {
@@ -200,7 +206,7 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
-     * Ends the client if it has not come back.
+     * Ends the client if it is still in the given grace period.
      *
      * @return whether this call ended it
      */
@@ -209,7 +215,7 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
-     * Ends the client if this is its stream.
+     * Ends the client if the given stream is still its current one.
      *
      * @return whether this call ended it
      */

@@ -16,17 +16,19 @@ public final class IpPortBasedClient extends Client {
         super(id, info, nowMs);
     }
 
-    /** Whether an id is one of this kind of client. Clients with a stream never have one. */
+    /**
+     * Whether an ID has the form of {@link #idOf} or {@link #idOfPersistent}. A connection-based client's ID never has.
+     */
     static boolean isIdOfAddress(String id) {
         return id.contains(EPHEMERAL) || id.contains(PERSISTENT);
     }
 
-    /** Whether an id is that of a client that ends when it sends no heartbeats. */
+    /** Whether an ID has the form of {@link #idOf}, so that its client owns instances with leases. */
     public static boolean isIdOfEphemeral(String id) {
         return id.contains(EPHEMERAL) && !id.contains(PERSISTENT);
     }
 
-    /** Whether it ends when it sends no heartbeats; if not, it stands for the persistent instances of its address. */
+    /** Whether this client owns instances with leases. Otherwise it owns the persistent instances of its address. */
     public boolean isEphemeral() {
         return !id().contains(PERSISTENT);
     }

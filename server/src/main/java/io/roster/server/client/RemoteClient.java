@@ -5,8 +5,8 @@ package io.roster.server.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that has registered its instances with another server of the cluster, its home. The home decides when the
- * client ends; if the home is lost, this server does. Thread: any.
+ * The replica of a client that has registered its instances at another member, which is called its home. The home
+ * decides when the client ends; if the home is lost, this server does. Thread: any.
  */
 public final class RemoteClient extends Client {
 
@@ -26,12 +26,12 @@ public final class RemoteClient extends Client {
         return session;
     }
 
-    /** Whether heartbeats keep its registrations; otherwise its stream does. */
+    /** Whether the client's registrations have leases. Otherwise they last as long as its stream. */
     public boolean isLeased() {
         return isLeased;
     }
 
-    /** All clients of its home. */
+    /** The replicas of all clients of the member that this client is connected to. */
     public RemoteClients home() {
         return home;
     }

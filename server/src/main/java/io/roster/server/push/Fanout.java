@@ -46,11 +46,12 @@ public final class Fanout implements SnapshotListener {
     private static final int SCAN_SLICE = 4_000;
 
     /**
-     * The effort of one slice of a push: so many short messages, about a millisecond. Then the loop serves other clients.
+     * The work in one slice of a push, counted in small messages: about a millisecond. Then the loop serves other
+     * clients.
      */
     private static final int PUSH_SLICE = 64;
 
-    /** Writing so many bytes takes as long as a short message. */
+    /** The number of bytes that take as long to write as one small message. */
     private static final int BYTES_PER_MESSAGE = 8_192;
 
     private final Registry registry;
@@ -93,6 +94,7 @@ public final class Fanout implements SnapshotListener {
         return Objects.requireNonNull(delays.get(protocol));
     }
 
+    /** Tracks and disconnects the slow consumers of this loop. */
     public SlowConsumers slowConsumers() {
         return slowConsumers;
     }
@@ -118,7 +120,10 @@ public final class Fanout implements SnapshotListener {
         return muted;
     }
 
-    /** Startup grace has ended: subscribers that kept a list of an earlier epoch get the full list. Any thread. */
+    /**
+     * Sends the full list to the subscribers that have kept a list from an earlier run during the startup grace. Any
+     * thread.
+     */
     public void endStartupGrace() {
         loop.execute(() -> {
             List<SubscriptionState> waiting = new ArrayList<>();
@@ -142,7 +147,7 @@ public final class Fanout implements SnapshotListener {
         return subscriptions.get();
     }
 
-    /** Callers may have other zones now. Any thread. */
+    /** Determines the zones of the subscribers again, for the services with zone-aware routing. Any thread. */
     void updateZones() {
         loop.execute(() -> loop.forEachInSlices(
                 feeds.values().stream()
@@ -161,20 +166,20 @@ public final class Fanout implements SnapshotListener {
                 () -> {}));
     }
 
-    /** Whether a subscriber of a service confirms lists, and may still be sent some. Any thread. */
+    /** Whether a subscriber of a service confirms the lists that it receives, and pushes are not muted. Any thread. */
     boolean isConfirmed(ServiceName service) {
         ServiceFeed feed = feeds.get(service);
         return feed != null && feed.isConfirmed() && !muted;
     }
 
-    /** See {@link Fanouts#unavailableServices}. Any thread. */
+    /** This loop's part of {@link Fanouts#unavailableServices}. Any thread. */
     Stream<ServiceName> unavailableServices() {
         return feeds.values().stream()
                 .filter(feed -> feed.isUnavailable(registry.snapshot(feed.service())))
                 .map(ServiceFeed::service);
     }
 
-    /** Gives the lists their times. Any thread. */
+    /** The clock that provides the timestamps of the lists. Any thread. */
     public RisingClock clock() {
         return registry.clock().rising();
     }
@@ -198,7 +203,7 @@ public final class Fanout implements SnapshotListener {
         return feed == null ? List.of() : feed.subscriptions();
     }
 
-    /** The subscriptions to a service on this loop. */
+    /** Describes the subscriptions to a service on this loop. */
     public List<SubscriptionView> subscriptionsTo(ServiceName service) {
         return subscriptions(service).stream().map(SubscriptionView::of).toList();
     }
@@ -213,7 +218,7 @@ public final class Fanout implements SnapshotListener {
                 .toList();
     }
 
-    /** See {@link Fanouts#subscriptions}. Any thread. */
+    /** Collects the subscriptions on this loop that match a filter, in slices. Any thread. */
     CompletableFuture<List<SubscriptionView>> select(BiPredicate<Client, ServiceName> filter) {
         CompletableFuture<List<SubscriptionView>> done = new CompletableFuture<>();
         List<SubscriptionView> found = new ArrayList<>();
@@ -262,7 +267,7 @@ public final class Fanout implements SnapshotListener {
         push(feed);
     }
 
-    /** Pushes in slices. Each subscriber gets the newest list of the moment; if there is a newer one, all get it again. */
+    /** Pushes the newest list to each subscriber, in slices. If the list changes meanwhile, another round follows. */
     private void push(ServiceFeed feed) {
         if (feed.isPushing) {
             feed.isPushDue = true;
@@ -270,7 +275,7 @@ public final class Fanout implements SnapshotListener {
         }
         feed.isPushing = true;
         if (feed.subscriptions().size() > PUSH_SLICE) {
-            // The answer to the publisher is written first.
+            // The response to the client that made the change is written first.
             loop.after(0, () -> pushInSlices(feed));
         } else {
             pushInSlices(feed);
@@ -305,7 +310,8 @@ public final class Fanout implements SnapshotListener {
     }
 
     /**
-     * The feed of a service, which gets one more subscription.
+     * Counts a new subscription to a service, and returns the service's feed. The first one subscribes this loop to the
+     * registry.
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if there are too many services, or different views of this one
      */

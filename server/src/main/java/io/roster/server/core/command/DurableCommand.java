@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of the durable part of a service: its settings, overrides and persistent instances. The command is in
- * the durable log before it takes effect.
+ * A change to the durable part of a service: its settings, overrides and persistent instances. The command is written
+ * to the Raft log before it takes effect.
  *
  * @param <T> what the command returns
  */
@@ -37,7 +37,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     /**
      * Applies the command. The result depends only on the command and on the target.
      *
-     * @throws RegistryException if the command is refused; nothing was changed
+     * @throws RegistryException if the command is rejected; nothing was changed
      */
     @Nullable
     T applyTo(DurablePart target);
@@ -84,7 +84,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * Overrides values of an instance. Returns the whole override that is in force afterwards.
      *
      * @param patch the values to set; null keeps the value of an earlier override
-     * @param condition what must be true, or the command is refused with NOT_FOUND
+     * @param condition what must be true, or the command is rejected with NOT_FOUND
      */
     record SetOverride(ServiceName service, InstanceKey key, InstanceOverride patch, SetOverride.Condition condition)
             implements DurableCommand<InstanceOverride> {
@@ -93,13 +93,15 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
         public enum Condition {
             /** Always: the instance may be registered later. */
             ALWAYS,
-            /** Always, and the override waits for its instance for 30 days. */
+            /** Always, and the override expires only after its instance has been absent for 30 days. */
             LASTING,
             /** If the instance is registered now. */
             INSTANCE_REGISTERED
         }
 
-        /** Checks the condition. */
+        /**
+         * Throws NOT_FOUND if the condition requires a registered instance and the key is not in {@code registered}.
+         */
         public void checkAmong(Set<InstanceKey> registered) {
             if (condition == SetOverride.Condition.INSTANCE_REGISTERED && !registered.contains(key)) {
                 throw RegistryException.notFound(ErrorText.NO_SUCH_INSTANCE.of(key, service));
@@ -119,10 +121,10 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Replaces the override of an instance on behalf of a writer or a migration. It ends no drain.
+     * Replaces the override of an instance on behalf of a user with write permission or a migration. It ends no drain.
      *
-     * @param expected the override that the caller has read; else ABORTED
-     * @param next without values to remove it
+     * @param expected the override that was read before; the command fails with ABORTED if it has changed
+     * @param next the new override; one without values removes the override
      */
     record SwapOverride(ServiceName service, InstanceKey key, AttributedOverride expected, AttributedOverride next)
             implements DurableCommand<@Nullable Void> {
@@ -148,7 +150,8 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * Removes the override of an instance and, unless it has only expired, the drain of this single instance. NOT_FOUND
      * if there is neither.
      *
-     * @param expectedRevision the revision of the override that has ended, or null to remove any; else ABORTED
+     * @param expectedRevision the revision of an expired override, or null to remove any override; the command fails
+     *     with ABORTED if the revision differs
      */
     record RemoveOverride(
             ServiceName service, InstanceKey key, @Nullable Long expectedRevision)
@@ -170,12 +173,13 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Changes the metadata in the overrides of several registered instances. If one change is refused, none is made.
+     * Changes the metadata in the overrides of several registered instances. If one change is rejected, none is made.
      * Returns the instances that were changed.
      *
      * @param only the instances to change, or null for all of the service; NOT_FOUND if one of them is not registered
      * @param entries the entries to put; for {@link Edit#REMOVE} only the keys matter
-     * @param isChecked whether the instances were found before the command was written, so that they need not be persistent
+     * @param isChecked whether the instances were found before the command was written, so that they need not be
+     *     persistent
      */
     record EditMetadata(
             ServiceName service,
@@ -191,7 +195,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             REMOVE
         }
 
-        /** A change whose instances are still to be found. */
+        /** Creates a change whose instances have not been checked yet. */
         public EditMetadata(
                 ServiceName service, @Nullable Set<InstanceKey> only, Edit edit, Map<String, String> entries) {
             this(service, only, edit, entries, false);
@@ -263,7 +267,8 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
      * @param declared the metadata with which the service exists even without instances, or null to leave it as it is
      * @param selector see {@link ServiceSettings#selector}; only together with {@code declared}
      * @param rules the traffic rules to change; see {@link TrafficPolicy#with}
-     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     * @param expectedRevision the revision of the settings that was read before, or null for any; the command fails
+     *     with ABORTED if it differs
      */
     record ConfigureService(
             ServiceName service,
@@ -275,7 +280,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             @Nullable Long expectedRevision)
             implements DurableCommand<ServiceSettings> {
 
-        /** A change that names no rule. */
+        /** Creates a change that keeps the traffic rules. */
         public ConfigureService(
                 ServiceName service,
                 @Nullable Double protectionThreshold,
@@ -286,6 +291,9 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             this(service, protectionThreshold, healthChecked, declared, selector, Map.of(), expectedRevision);
         }
 
+        /**
+         * Creates an unconditional change of the protection threshold and the health check switch; null keeps a value.
+         */
         public ConfigureService(
                 ServiceName service, @Nullable Double protectionThreshold, @Nullable Boolean healthChecked) {
             this(service, protectionThreshold, healthChecked, null, Map.of(), null);
@@ -310,7 +318,8 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     /**
      * Replaces the settings of one cluster of a service. Returns the settings of the service afterwards.
      *
-     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     * @param expectedRevision the revision of the settings that was read before, or null for any; the command fails
+     *     with ABORTED if it differs
      */
     record ConfigureCluster(
             ServiceName service,
@@ -331,15 +340,16 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Makes a service exist although it may have no instance, or replaces its metadata, selector and protection threshold.
-     * Returns the settings that are in force afterwards.
+     * Makes a service exist although it may have no instance, or replaces its metadata, selector and protection
+     * threshold. Returns the settings that are in force afterwards.
      *
      * @param metadata of the service
      * @param rules the traffic rules to change; see {@link TrafficPolicy#with}
      * @param selector see {@link ServiceSettings#selector}
      * @param protectionThreshold 0 to 1
-     * @param condition what must be true, or the command is refused
-     * @param expectedRevision the revision of the settings that the caller has read, or null to change any; else ABORTED
+     * @param condition what must be true, or the command is rejected
+     * @param expectedRevision the revision of the settings that was read before, or null for any; the command fails
+     *     with ABORTED if it differs
      */
     record DeclareService(
             ServiceName service,
@@ -351,7 +361,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             @Nullable Long expectedRevision)
             implements DurableCommand<ServiceSettings> {
 
-        /** A declaration that names no rule. */
+        /** Creates a declaration that keeps the traffic rules. */
         public DeclareService(
                 ServiceName service,
                 Map<String, String> metadata,
@@ -388,10 +398,11 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
 
     /**
      * Removes the settings and overrides of a service, so that it no longer exists. NOT_FOUND if it does not exist,
-     * FAILED_PRECONDITION while it has instances. Scripts remove a service right after its last instance: if the service has
-     * ended by itself in the last minute, the command has no effect and is no error.
+     * FAILED_PRECONDITION while it has instances. Scripts remove a service right after its last instance: if the
+     * service has ended by itself in the last minute, the command has no effect and is no error.
      *
-     * @param expectedRevision the revision of the settings that the caller has read, or null to remove any; else ABORTED
+     * @param expectedRevision the revision of the settings that was read before, or null for any; the command fails
+     *     with ABORTED if it differs
      */
     record RemoveService(ServiceName service, @Nullable Long expectedRevision)
             implements DurableCommand<@Nullable Void> {

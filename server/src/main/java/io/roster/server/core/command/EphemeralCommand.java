@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of the ephemeral instances of a service. The loop that owns the service applies it at once.
+ * A change to the ephemeral instances of a service. The loop that owns the service applies it at once.
  *
  * @param <T> what the command returns
  */
@@ -22,14 +22,14 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
     /**
      * Applies the command.
      *
-     * @throws io.roster.server.outcome.RegistryException if the command is refused; nothing was changed
+     * @throws io.roster.server.outcome.RegistryException if the command is rejected; nothing was changed
      */
     @Nullable
     T applyTo(EditableService target);
 
     /**
-     * Registers instances: all of them or, if one is refused, none. An instance that the same client has registered under
-     * the same key is replaced. The keys of one client must be distinct.
+     * Registers instances: all of them or, if one is rejected, none. An instance that the same client has registered
+     * under the same key is replaced. The keys of one client must be distinct.
      */
     record RegisterInstances(ServiceName service, List<RegistrationRequest> requests)
             implements EphemeralCommand<@Nullable Void> {
@@ -56,6 +56,7 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
             @Nullable InstanceKey deregistered)
             implements EphemeralCommand<@Nullable Void> {
 
+        /** Replaces the client's registrations without deregistering an instance of an earlier connection. */
         public ReplaceInstances(ServiceName service, Client client, List<Instance> instances, @Nullable Lease lease) {
             this(service, client, instances, lease, null);
         }
@@ -98,8 +99,8 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
     /**
      * Renews the lease of one registration; NOT_FOUND if it does not exist. Returns how often its heartbeats must come.
      *
-     * @param successor makes the client of this server that takes the registration over if the server that had it is lost; may throw
-     *     a RegistryException. Null if the client must register the instance again then.
+     * @param successor creates the local client that takes the registration over if the member that owned it is lost;
+     *     may throw a RegistryException. If it is null, the client must register the instance again in that case.
      */
     record RecordHeartbeat(
             ServiceName service, ClaimKey claim, @Nullable Supplier<? extends Client> successor)
@@ -111,7 +112,7 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
         }
     }
 
-    /** Decides on the removals that self-preservation holds back in a service; NOT_FOUND if it holds none. */
+    /** Applies an operator's decision to the suspended evictions of a service; NOT_FOUND if there are none. */
     record ResolveHeldRemovals(ServiceName service, HeldRemovalsDecision decision)
             implements EphemeralCommand<@Nullable Void> {
 

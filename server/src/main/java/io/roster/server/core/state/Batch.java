@@ -36,8 +36,8 @@ final class Batch implements ServiceObserver {
     private static final long LOG_AFTER_SUBSCRIBER_MS = 60_000;
 
     /**
-     * The number of changed services at which a batch ends. What their commands have read is still in the cache of the CPU
-     * then, and the clients are answered sooner.
+     * The number of changed services at which a batch ends. What their commands have read is still in the cache of the
+     * CPU then, and the clients get their responses sooner.
      */
     static final int LARGE = 32;
 
@@ -107,7 +107,7 @@ final class Batch implements ServiceObserver {
         claimListener = listener;
     }
 
-    /** Reports to a listener from now on what it may have to check by connecting to it. */
+    /** Reports new registrations and changed settings to the listener that schedules health checks, from now on. */
     void listen(CheckListener listener) {
         checkListener = listener;
     }
@@ -127,7 +127,7 @@ final class Batch implements ServiceObserver {
         return zones;
     }
 
-    /** Publishes what was restored. Later changes are news. */
+    /** Publishes the restored state, and marks the end of the restore; see {@link #hasBegun}. */
     void begin() {
         end();
         hasBegun = true;
@@ -173,7 +173,7 @@ final class Batch implements ServiceObserver {
         reportOwn(claim);
     }
 
-    /** The digests that a claim counts to; null for persistent instances. */
+    /** The digests that include a claim; null for persistent instances. */
     private @Nullable SliceDigests digestsOf(Registration claim) {
         if (claim.client() instanceof RemoteClient remote) {
             return remote.home().digests();
@@ -235,7 +235,7 @@ final class Batch implements ServiceObserver {
 
     /** Ends the batch if it is large. Must not be called while a command is applied. */
     void endIfLarge() {
-        // A command of an acknowledgement's receiver must not publish a list before the one that is being published.
+        // An acknowledgement may trigger another command, whose list must not overtake the one being published.
         if (changed.size() >= LARGE && !isEnding) {
             end();
         }
@@ -315,7 +315,7 @@ final class Batch implements ServiceObserver {
         }
     }
 
-    /** Inherited instances count in their own namespace only. */
+    /** The instances that count in the statistics: none for an inherited list, which counts in its own namespace. */
     private static SelectedInstances own(ServiceSnapshot list) {
         return list.origin() == null ? list.all() : new SelectedInstances(List.of(), 0, 0, false, 0);
     }

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A part of the services and the loop that owns them. A command changes the shard's own state at once; readers see the
- * effect when the current {@link Batch} ends.
+ * A subset of the registry's services, owned by one event loop. A command changes the shard's own state at once;
+ * readers see the effect when the current {@link Batch} ends.
  *
  * <p>Thread: the loop, except where a method says otherwise.
  */
@@ -43,7 +43,7 @@ public final class RegistryShard {
     /** Registrations checked in one slice: about a tenth of a millisecond. */
     private static final int CHECK_SLICE = 2_000;
 
-    /** Services in which no heartbeat can be missing that take as much time as one registration that is checked. */
+    /** Skipping this many services without overdue heartbeats takes as long as checking one registration. */
     private static final int SERVICES_PER_REGISTRATION = 20;
 
     /** Services and registrations copied in one slice. A service is copied as a whole. */
@@ -56,7 +56,7 @@ public final class RegistryShard {
     private final SavedRemovals savedRemovals;
     private final CheckFailures failures;
 
-    /** Saved values whose instances the durable log may still restore. */
+    /** Restores that {@link #begin} repeats, because the Raft log may add their instances after the first attempt. */
     private final List<Runnable> beforeBegin = new ArrayList<>();
 
     RegistryShard(
@@ -108,7 +108,7 @@ public final class RegistryShard {
         edit(command.service(), isLimited, target -> counters.count(command, target), ack);
     }
 
-    /** Does work of the server itself in a service; the limits do not apply. */
+    /** Applies a change that the server itself makes to a service. The registry's limits do not apply. */
     void edit(ServiceName name, Consumer<ServiceEditor> work, Ack<@Nullable Void> ack) {
         edit(
                 name,
@@ -157,24 +157,24 @@ public final class RegistryShard {
         ack.doneSafely(Outcome.refused(refusal));
     }
 
-    /** A service, or null if it is not held. Any thread may read what {@link ServiceState} allows. */
+    /** The state of a service, or null if this shard has none. Any thread may read what {@link ServiceState} allows. */
     @Nullable
     ServiceState find(ServiceName name) {
         return state.services.find(name);
     }
 
-    /** Any thread may use what {@link ServiceDirectory} allows. */
+    /** The services of this shard. Any thread may use what {@link ServiceDirectory} allows. */
     ServiceDirectory services() {
         return state.services;
     }
 
-    /** See {@link Registry#checkRoom}. Any thread. */
+    /** Throws RESOURCE_EXHAUSTED if a change would exceed the limits; see {@link Registry#checkRoom}. Any thread. */
     void checkRoom(ServiceName name, int instances, long bytes) {
         services().checkRoom(name);
         state.claims.checkRoom(instances, bytes);
     }
 
-    /** See {@link Registry#subscribe}. */
+    /** Adds a listener to a service, and passes it the current list; see {@link Registry#subscribe}. */
     void subscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
         assert loop.inLoop();
         ServiceState service = state.services.hold(name);
@@ -183,7 +183,7 @@ public final class RegistryShard {
         listener.onSnapshot(inheritance.orInherited(service.list().snapshot()));
     }
 
-    /** See {@link Registry#unsubscribe}. */
+    /** Removes a listener from a service, and drops the service if it is then unused. */
     void unsubscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
         assert loop.inLoop();
         ServiceState service = find(name);
@@ -194,7 +194,7 @@ public final class RegistryShard {
         }
     }
 
-    /** Lets a policy decide on every registration that has a lease, in slices. */
+    /** Checks the leases for missing heartbeats, in slices. The policy decides which are unhealthy or expired. */
     public void checkHeartbeats(HealthCheckPolicy policy) {
         assert loop.inLoop();
         Heartbeats heartbeats = state.heartbeats;
@@ -216,7 +216,7 @@ public final class RegistryShard {
                 () -> {});
     }
 
-    /** The server could not receive heartbeats until now: the time without heartbeats starts again for all leases. */
+    /** Restarts the timeouts of all leases, after a period in which the server could not receive heartbeats. */
     public void forgiveSilence() {
         assert loop.inLoop();
         state.heartbeats.restart();
@@ -226,9 +226,10 @@ public final class RegistryShard {
     }
 
     /**
-     * Lets time pass for self-preservation.
+     * Advances self-preservation, and carries out the suspended evictions that are due. Does nothing while this server
+     * is in the minority of a network partition.
      *
-     * @param elapsedMs without the time in which the server itself was paused
+     * @param elapsedMs the time since the previous call, without process pauses
      */
     public void expireHeldRemovals(long elapsedMs) {
         assert loop.inLoop();
@@ -250,7 +251,10 @@ public final class RegistryShard {
         edit(claim.service(), target -> target.setCheckResult(keyOf(claim), isFailing), ack);
     }
 
-    /** Decides on an instance whose client is lost. Has no effect if the client has returned meanwhile. */
+    /**
+     * Applies the result of probing an instance whose client is lost. Has no effect if the client has returned
+     * meanwhile.
+     */
     public void resolveSuspicion(Registration claim, Finding finding) {
         edit(claim.service(), target -> target.resolveSuspicion(keyOf(claim), finding), Ack.ignored());
     }
@@ -277,13 +281,15 @@ public final class RegistryShard {
         return views;
     }
 
-    /** The services in which removals are held back. */
+    /** The services with suspended evictions. */
     List<HeldRemovals> heldRemovals() {
         assert loop.inLoop();
         return state.selfPreservation.views();
     }
 
-    /** The server accepts clients from now on: their registrations are newer than all restored ones. */
+    /**
+     * Ends the restore, before the server accepts clients. Later registrations rank as newer than all restored ones.
+     */
     public void begin(Reconnects reconnects) {
         assert loop.inLoop();
         state.claims.stamps().begin();
@@ -301,13 +307,16 @@ public final class RegistryShard {
         batch.listen(listener);
     }
 
-    /** Lets a listener find out from now on whether the programs of lost instances still run. */
+    /** Sets the listener that probes the instances of lost clients, to find out whether they are still running. */
     public void listen(SuspicionListener listener) {
         assert loop.inLoop();
         state.selfPreservation.listen(listener);
     }
 
-    /** Reports to a listener what it may have to check by connecting to it: first what there is, in slices, then changes. */
+    /**
+     * Sets the listener that schedules health checks. It gets the existing registrations in slices, and then each
+     * change. Replicas from other members are left out.
+     */
     public void listen(CheckListener listener) {
         assert loop.inLoop();
         batch.listen(listener);
@@ -353,7 +362,7 @@ public final class RegistryShard {
                         || service.named(key).findAny().isPresent());
     }
 
-    /** See {@link Registry#hold}. */
+    /** Applies the held drains to all services in slices, and then runs {@code done}; see {@link Registry#hold}. */
     void hold(List<Drain> drains, Runnable done) {
         services().heldDrains = drains;
         // A later call may overtake this one, so each service takes the newest drains.
@@ -367,7 +376,9 @@ public final class RegistryShard {
                 done);
     }
 
-    /** Restores what an earlier run has saved of an instance. Called before {@link #begin}. */
+    /**
+     * Restores an instance's slow start and former addresses from the registry snapshot. Called before {@link #begin}.
+     */
     public void restore(ServiceName name, InstanceKey key, TrafficRecord saved) {
         Runnable restore = () -> claims(name, key).stream()
                 .filter(claim -> !claim.isRemote())
@@ -376,6 +387,7 @@ public final class RegistryShard {
         beforeBegin.add(restore);
     }
 
+    /** The failed health checks that this shard keeps across a restart. */
     public CheckFailures failures() {
         assert loop.inLoop();
         return failures;
@@ -409,8 +421,8 @@ public final class RegistryShard {
     }
 
     /**
-     * Reports each claim that ends or gets other values after it was copied or restored. The change is acknowledged
-     * when the listener's future has completed.
+     * Reports each claim that is removed or changed after it was saved in, or restored from, the registry snapshot. The
+     * change is acknowledged when the listener's future has completed.
      */
     public void onSavedClaimEnded(Function<Registration, CompletableFuture<?>> listener) {
         assert loop.inLoop();
@@ -455,7 +467,7 @@ public final class RegistryShard {
     }
 
     /**
-     * Copies something from all shards.
+     * Collects a list from each shard, and concatenates the lists.
      *
      * @param copy called on the loop of each shard; passes the copy on when it is complete
      */

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One service: its registrations, overrides and settings, and the list that was last published.
  *
+ * <p>A claim is one client's registration of an instance. If several clients register the same instance, consumers see
+ * the newest claim.
+ *
  * <p>Thread: the shard's loop, except for the snapshot of its list and {@link #settings()}, which any thread may read.
  */
 public final class ServiceState {
@@ -43,12 +46,12 @@ public final class ServiceState {
     /** The number of persistent registrations. */
     private int persistent;
 
-    /** The number of registrations that are a reserve. */
+    /** The number of registrations that are a reserve for multi-datacenter failover; see {@link MigrationMarks}. */
     private int reserves;
 
     private int reserveCopies;
 
-    /** Whether consumers see them. */
+    /** Whether consumers see the failover instances. */
     private boolean isReserveListed;
 
     /** The number of registrations with another VIP address; see {@link VipAddresses}. */
@@ -64,7 +67,7 @@ public final class ServiceState {
     /** Null until an address rule affects a registration. */
     private volatile @Nullable Aliases aliases;
 
-    /** Of all keys of all registrations. */
+    /** The spellings of the addresses in all keys of all registrations. */
     private final Spellings spellings = new Spellings();
 
     private @Nullable RecentRemovals recentRemovals;
@@ -197,7 +200,7 @@ public final class ServiceState {
         }
     }
 
-    /** Any thread. */
+    /** The spellings in which the addresses of this service are registered. Any thread. */
     Spellings spellings() {
         return spellings;
     }
@@ -207,7 +210,7 @@ public final class ServiceState {
         return spellings.all(key).flatMap(each -> Stream.concat(claims(each).stream(), aliased(each).stream()));
     }
 
-    /** Any thread. */
+    /** The index of the registrations that an address rule has affected, or null if there has been none. Any thread. */
     @Nullable
     Aliases aliases() {
         return aliases;
@@ -223,7 +226,10 @@ public final class ServiceState {
                         .toList();
     }
 
-    /** See {@link InstanceNames#stored}. A key that other instances share does not count. Any thread. */
+    /**
+     * The key under which a claim's override and drains are stored: the first of its keys that has any and that no
+     * other instance shares, or else its listed key. See {@link InstanceNames#stored}. Any thread.
+     */
     InstanceKey storedKey(Registration claim) {
         InstanceKey listed = claim.instance().key();
         return Aliases.keys(claim)
@@ -248,7 +254,7 @@ public final class ServiceState {
         return found.isEmpty() ? List.of(key) : found;
     }
 
-    /** Gives a claim what another server or an earlier run has decided. */
+    /** Sets a claim's slow start and former addresses, as replicated by another member or saved by an earlier run. */
     void setTraffic(Registration claim, TrafficRecord traffic) {
         if (!traffic.equals(claim.traffic())) {
             beforeChange(claim.instance().key());
@@ -299,12 +305,14 @@ public final class ServiceState {
         return head == null ? null : new CheckedInstance(head, controls.overrideOf(head), settings);
     }
 
-    /** Whether an instance is registered that ends with its client. Any thread. */
+    /** Whether an ephemeral instance is registered. Any thread. */
     boolean hasEphemeral() {
         return hasEphemeral;
     }
 
-    /** The same without the replicas of another site. Any thread. */
+    /**
+     * Whether an ephemeral instance is registered, not counting failover replicas from another datacenter. Any thread.
+     */
     boolean hasOwnEphemeral() {
         return hasOwnEphemeral;
     }
@@ -314,7 +322,7 @@ public final class ServiceState {
         return hasPersistent;
     }
 
-    /** Marks a claim as unhealthy for missing heartbeats, or as alive again; its removal is no longer held back. */
+    /** Marks a claim as unhealthy for missing heartbeats, or as alive again. Clears a suspended eviction. */
     void markTimedOut(Registration claim, boolean isTimedOut) {
         InstanceKey key = claim.instance().key();
         boolean wasAlive = recentRemovals != null && isAlive(key);
@@ -339,7 +347,7 @@ public final class ServiceState {
         observer.onAdded(claim);
     }
 
-    /** Keeps a claim listed although its client is lost. */
+    /** Suspends the eviction of a claim, which stays listed although its client is lost. */
     void holdRemoval(Registration claim, RecentRemovals removals) {
         beforeChange(claim.instance().key());
         claim.held(true);
@@ -347,7 +355,7 @@ public final class ServiceState {
         removals.update(true, false);
     }
 
-    /** The recent losses of the service, or null if there are none. */
+    /** The recent removals that self-preservation counts, or null if there are none. */
     @Nullable
     RecentRemovals recentRemovals() {
         return recentRemovals;
@@ -357,7 +365,7 @@ public final class ServiceState {
         recentRemovals = removals;
     }
 
-    /** Whether the service loses an instance with this claim: no other claim of the instance is alive. */
+    /** Whether applying the decision to this claim turns a live instance into an unhealthy or removed one. */
     boolean isLastAlive(Registration claim, HealthDecision decision) {
         if (!isNewest(claim) || !claim.isAlive()) {
             return false;
@@ -370,7 +378,7 @@ public final class ServiceState {
         return head != null && head.isAlive();
     }
 
-    /** Whether removals are held back. */
+    /** Whether self-preservation has suspended evictions in this service. */
     boolean isSelfPreserving() {
         return recentRemovals != null && recentRemovals.isHolding();
     }
@@ -384,19 +392,22 @@ public final class ServiceState {
         return count;
     }
 
-    /** Must be called before any change of what consumers see of an instance. */
+    /**
+     * Records the current state of an instance for the next diff. Must be called before any change of what consumers
+     * see of an instance.
+     */
     void beforeChange(InstanceKey key) {
         Registration head = instances.newest(key);
         list.changes()
                 .add(new VisibleInstance(key, head == null ? null : visible(head)), head == null ? null : facts(head));
     }
 
-    /** A registration was removed for a reason. */
+    /** Records why a registration was removed, for the service's history. */
     void removedBecause(RemovalReason reason, Registration claim) {
         list.changes().because(claim.isRemote() ? ChangeReason.REMOVED_ELSEWHERE : ChangeReason.of(reason), claim);
     }
 
-    /** What consumers should see of an instance: null if it is not registered or disabled. */
+    /** What consumers should see of an instance: null if it is not registered or is disabled or hidden. */
     @Nullable
     public Instance visible(InstanceKey key) {
         Registration head = instances.newest(key);
@@ -404,8 +415,8 @@ public final class ServiceState {
     }
 
     /**
-     * Lists or hides the instances that depend on the others: those with another VIP address, and the reserve. Called
-     * before each publication, so that no list between is empty or mixed.
+     * Lists or hides the instances that depend on the others: those with another VIP address, and the failover
+     * instances. Called before each list is published, so that no intermediate list is empty or mixed.
      */
     void updateFallbacks() {
         if (otherVips > 0
@@ -434,7 +445,7 @@ public final class ServiceState {
         return otherVips > 0;
     }
 
-    /** See {@link VipAddresses}. */
+    /** Whether a claim is hidden because it has another Eureka VIP address; see {@link VipAddresses}. */
     boolean isHiddenByVip(Registration claim) {
         return areOtherVipsHidden && VipAddresses.hasOther(name, claim.instance());
     }
@@ -448,7 +459,7 @@ public final class ServiceState {
         return effective.isEnabled() ? effective.starting(head.startingPercent) : null;
     }
 
-    /** The present facts, without those of the parent. */
+    /** The current facts from which consumers' lists are computed, without those of the parent namespace. */
     ServiceFacts facts() {
         return new ServiceFacts(
                 name,

@@ -73,7 +73,11 @@ public final class DurableCommands {
         write(command, 0, ack);
     }
 
-    /** The same for a request with a key; see {@link CommandExecutor}. */
+    /**
+     * Applies a command of any kind, and acknowledges it when every reader can see the effect.
+     *
+     * @param requestKey makes the retries of a durable command take effect once, or 0; see {@link CommandExecutor}
+     */
     public <T extends @Nullable Object> void write(RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (command instanceof EphemeralCommand<T> ephemeral) {
             registry.apply(ephemeral, ack);
@@ -140,7 +144,7 @@ public final class DurableCommands {
         return keys.stream().anyMatch(key -> !data.marks(key).isEmpty());
     }
 
-    /** The marks in a request do not count. */
+    /** Removes the drain marks of the {@link ReleasedForm} from a requested override. */
     private static SetOverride withoutMarks(SetOverride command) {
         return new SetOverride(
                 command.service(), command.key(), ReleasedForm.withoutMarks(command.patch()), command.condition());
@@ -174,7 +178,7 @@ public final class DurableCommands {
         registry.checkRoom(command.service(), added, Math.max(0, bytes));
     }
 
-    /** The service may exist by its ephemeral instances alone. */
+    /** Declares a service. Its existence is checked here, because the Raft log does not know ephemeral instances. */
     private CompletableFuture<Outcome<ServiceSettings>> declare(DeclareService command, long requestKey) {
         registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
         boolean exists = registry.exists(command.service());
@@ -248,7 +252,7 @@ public final class DurableCommands {
         });
     }
 
-    /** Goes on with the registered instances of a service, on its loop. */
+    /** Calls {@code next} with the keys of a service's registered instances, on the service's loop. */
     private <T> CompletableFuture<T> withInstances(
             ServiceName service, Function<Set<InstanceKey>, CompletableFuture<T>> next) {
         RegistryShard shard = registry.shardOf(service);
@@ -272,7 +276,10 @@ public final class DurableCommands {
         return store.submit(command, requestKey);
     }
 
-    /** Writers and migrations leave room for operators, and their other values leave room for disabling an instance. */
+    /**
+     * The share of the override limit that a command may fill. Users with write permission and migrations get half, or
+     * three quarters to disable an instance, so that room remains for operators.
+     */
     private static double share(DurableCommand<?> command) {
         if (command instanceof DurableCommand.SwapOverride swap) {
             return Boolean.FALSE.equals(swap.next().values().enabled()) ? 0.75 : 0.5;
@@ -280,7 +287,10 @@ public final class DurableCommands {
         return 1;
     }
 
-    /** Writes a command with values of the saved state, whatever the limits are. A cluster has in its log what is in force now. */
+    /**
+     * Writes a command from the registry snapshot, ignoring the limits. A cluster skips overrides, because its Raft log
+     * has the current ones.
+     */
     public <T extends @Nullable Object> void restore(DurableCommand<T> command, Ack<T> ack) {
         if (store.isShared() && command instanceof SetOverride) {
             ack.done(Outcome.applied(0, null));
@@ -289,7 +299,7 @@ public final class DurableCommands {
         }
     }
 
-    /** The same for a drain. */
+    /** Writes a drain from the registry snapshot. A cluster skips it, because its Raft log has the current drains. */
     public void restore(DrainCommand command, Ack<@Nullable Void> ack) {
         if (store.isShared()) {
             ack.done(Outcome.applied(0, null));
@@ -298,7 +308,7 @@ public final class DurableCommands {
         }
     }
 
-    /** The settings, overrides and drains that belong into the saved state, because no log on disk has them. */
+    /** The settings, overrides and drains that belong in the registry snapshot, because no log on disk has them. */
     public Iterator<Record> unsaved() {
         return store.isOnDisk() ? Collections.emptyIterator() : store.state().records();
     }

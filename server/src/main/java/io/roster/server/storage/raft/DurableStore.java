@@ -184,13 +184,16 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return Files.exists(directory.resolve(CommandLog.ROLE_FILE));
     }
 
-    /** This server belongs to a cluster. Without a log of its own it knows nothing until {@link #onOthers} is called. */
+    /**
+     * Marks the store as part of a cluster. Without a local log, it does not know whether durable data exists until
+     * {@link #onOthers} is called.
+     */
     public void share() {
         isShared = true;
         missing.hasCopy(hasLog());
     }
 
-    /** Other members have said what they have. */
+    /** Records the state of the other members' logs, and opens the local log if one of them has a log. */
     public void onOthers(Map<String, LogStatus> answers, int members) {
         missing.onOthers(answers, members, earlier.isLost());
         if (answers.values().stream().anyMatch(LogStatus::getHasLog) && !hasFailed()) {
@@ -198,7 +201,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         }
     }
 
-    /** Whether the log has a problem of its own. It then reopens by itself, with pauses. */
+    /** Whether the local Raft log has failed. It is then reopened periodically. */
     public boolean hasFailed() {
         return !commands.view().problem().isEmpty();
     }
@@ -213,7 +216,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return earlier.isLost();
     }
 
-    /** See {@link UnusedLog}. */
+    /** Whether the Raft log has never held any user data; see {@link UnusedLog}. */
     public boolean isUnused() {
         return applier.isUnused();
     }
@@ -254,7 +257,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         }
     }
 
-    /** Ends late commands, reopens a log that has failed, and notes that there is data, until the workers close. */
+    /**
+     * Starts the periodic tasks that time out waiting commands, reopen a failed log and record that durable data
+     * exists. They run until the workers close.
+     */
     public void maintain(Workers workers) {
         Lane lane = workers.open(UPKEEP);
         lane.every(1_000, waiting::onSecond);
@@ -324,7 +330,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return view.with(view.problem().isEmpty() ? clusterProblem.get() : view.problem(), waiting.failed());
     }
 
-    /** What fails in the background. */
+    /** The current problems of the Raft log, including missing or lost data. */
     public Stream<Problem> problems() {
         // While others may have the data, its loss here needs no restore.
         return Stream.concat(
@@ -368,7 +374,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         applier.listen(listener);
     }
 
-    /** What readers see now. Other data replaces it as {@link LogListener} describes. */
+    /** The durable data that readers see now. The object may be replaced; see {@link LogListener}. */
     public DurableData data() {
         return state();
     }
@@ -386,8 +392,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     /**
-     * Lets another server lead the log. The future fails with a RegistryException: FAILED_PRECONDITION if this server has no
-     * log, UNAVAILABLE if the other one cannot lead it now.
+     * Transfers the Raft leadership to another member. The future fails with a RegistryException: FAILED_PRECONDITION
+     * if this server has no log, UNAVAILABLE if the other one cannot lead it now.
      */
     public CompletableFuture<Void> transferLead(String server) {
         if (!isOpen()) {
@@ -432,7 +438,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return waiting.write(number, command);
     }
 
-    /** The same for a command about a service; a request key of 0 is none. */
+    /**
+     * Writes a command about a service to the Raft log. The future completes when every reader can see the effect.
+     *
+     * @param requestKey makes retries take effect once, or 0
+     */
     <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(DurableCommand<T> command, long requestKey) {
         StoredCommand.Builder stored = CommandMapper.stored(command);
         boolean changesSettings = stored.hasConfigure() || stored.hasConfigureCluster() || stored.hasDeclare();
@@ -443,7 +453,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                         .setRequestKey(requestKey)));
     }
 
-    /** The same for a command about drains. */
+    /** Writes a drain command to the Raft log. The future completes when every reader can see the effect. */
     CompletableFuture<Outcome<@Nullable Void>> submit(DrainCommand command) {
         return typed(submit(CommandMapper.stored(command).setAtMs(applier.wallClockMs())));
     }
@@ -521,7 +531,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         }
     }
 
-    /** Closes the log. Commands that still wait are refused. */
+    /** Closes the log. Commands that still wait are rejected. */
     @Override
     public void close() throws IOException {
         try {

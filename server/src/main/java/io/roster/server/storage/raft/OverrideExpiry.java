@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Ends the overrides and drains of one shard some time after their instances were removed: another program may get the
- * address later. Each server counts the time from its start on. The first one for which it is over writes the end to
- * the log. Confined to the shard's loop.
+ * Ends the overrides and drains of one shard some time after their instances were removed: another application may get
+ * the address later. Each server counts the time from its start on. The first server on which it expires writes the
+ * removal to the Raft log. Confined to the shard's loop.
  */
 final class OverrideExpiry {
 
@@ -34,14 +34,17 @@ final class OverrideExpiry {
     /** Overrides looked at in one slice. */
     private static final int SLICE = 2_000;
 
-    /** Ends written in one pass: the changes of clients need room in the log, too. */
+    /** The most removals that one pass writes, so that the Raft log has room for the changes of clients. */
     private static final int MAX_ENDS = 1_000;
 
     private final Registry registry;
     private final RegistryShard shard;
     private final DurableStore store;
 
-    /** How long each has been without its instance, by the command that ends it. A renewed one begins anew. */
+    /**
+     * How long the instance of each override or drain has been absent, keyed by the command that removes the override
+     * or drain. A renewal changes that key, so the time starts again.
+     */
     private Map<Object, Long> unusedMs = Map.of();
 
     private int endsLeft;
@@ -52,7 +55,7 @@ final class OverrideExpiry {
         this.store = store;
     }
 
-    /** Lets time pass. */
+    /** Adds the elapsed time to the overrides and drains without an instance, and removes the expired ones. */
     void pass(long elapsedMs) {
         Map<Object, Long> next = new HashMap<>();
         endsLeft = MAX_ENDS;

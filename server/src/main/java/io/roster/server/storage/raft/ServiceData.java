@@ -52,7 +52,7 @@ final class ServiceData {
     /** When persistent instances began a slow start. Not in the digest: it depends on the configured zones. */
     final Map<InstanceKey, Long> inTrafficSinceMs = new HashMap<>(2);
 
-    /** The number of instances with a period of their own. */
+    /** The number of instances with a slow start period of their own. */
     private int ownSlowStarts;
 
     static boolean hasOwnSlowStart(Instance instance) {
@@ -102,7 +102,7 @@ final class ServiceData {
         digest += digest(key, next) - digest(key, former == null ? KeptDrains.NONE : former);
     }
 
-    /** Replaces all drains of an instance, also those that have marked its override. */
+    /** Replaces all drains of an instance, including those stored in its override in the {@link ReleasedForm}. */
     void replaceDrains(InstanceKey key, KeptDrains next) {
         KeptOverride kept = overrides.get(key);
         InstanceOverride own = ownOverride(key);
@@ -126,7 +126,7 @@ final class ServiceData {
         return kept == null ? OverrideOrigins.OPERATOR : kept.origins();
     }
 
-    /** The drains that have marked the override of an instance. */
+    /** The drains that are stored in an instance's override, in the {@link ReleasedForm}. */
     List<Drain> marks(InstanceKey key) {
         KeptOverride kept = overrides.get(key);
         return kept == null ? List.of() : ReleasedForm.drainsIn(kept.values());
@@ -192,7 +192,7 @@ final class ServiceData {
                 .sum();
     }
 
-    /** A copy of the settings, and of what there is about some instances. */
+    /** Copies the settings, and the persistent instances, overrides and drains with the given keys. */
     ServiceData about(Collection<InstanceKey> keys) {
         ServiceData part = new ServiceData();
         part.settings = settings;
