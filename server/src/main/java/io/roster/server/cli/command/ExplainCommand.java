@@ -5,6 +5,7 @@ package io.roster.server.cli.command;
 import io.roster.proto.v1.ExplainRequest;
 import io.roster.proto.v1.ExplainResponse;
 import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.InstanceState;
 import io.roster.proto.v1.View;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
@@ -48,10 +49,18 @@ final class ExplainCommand extends ServerCommand {
         } else {
             print(answer, out);
         }
-        if (answer.getFactsList().stream()
-                .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"))) {
+        if (isNotRegistered(answer)) {
             throw CommandException.notFound("Instance " + instance.text(key) + " was not found.");
         }
+    }
+
+    private static boolean isNotRegistered(ExplainResponse explanation) {
+        // Servers up to 0.4 send no states.
+        if (explanation.getStatesCount() == 0) {
+            return explanation.getFactsList().stream()
+                    .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"));
+        }
+        return explanation.getStates(0).getKind() == InstanceState.Kind.KIND_NOT_REGISTERED;
     }
 
     private static void print(ExplainResponse explanation, PrintWriter out) {

@@ -3,6 +3,7 @@
 package io.roster.server.scenario.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.roster.proto.v1.Claim;
@@ -87,6 +88,16 @@ class InstanceStatesTest extends Sites {
         assertThat(explain(site, 85)).startsWith("Weight 0: its client registered it with weight 0");
         assertThat(explain(site, 87)).containsPattern("^In slow start" + SINCE + "20 % of its weight");
         assertThat(state(site, 88).getKind()).isEqualTo(InstanceState.Kind.KIND_NOT_REGISTERED);
+    }
+
+    @Test
+    void aStandbyIsFoundAlthoughConsumersDoNotReceiveIt() throws IOException {
+        Site site = site("one");
+        site.register("orders", 80);
+        site.register("orders", Site.instance(81).putMetadata("roster.reserve", "true"));
+
+        assertThat(explain(site, 81)).startsWith("Healthy").contains("Consumers do not receive it");
+        assertThatThrownBy(() -> explain(site, 82)).hasMessageContaining("Not registered");
     }
 
     @Test
