@@ -25,8 +25,9 @@ final class CommandsPage {
     private CommandsPage() {}
 
     static String text() {
+        // This command has no options of its own.
         List<String> shared =
-                rows(ClientCommands.parser("status").getCommandSpec().options(), List.of());
+                rows(ClientCommands.parser("secret status").getCommandSpec().options(), List.of());
         List<String> scope = Stream.of("instances", "clients")
                 .flatMap(name ->
                         rows(ClientCommands.parser(name).getCommandSpec().options(), shared).stream())

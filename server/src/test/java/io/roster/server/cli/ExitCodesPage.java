@@ -23,7 +23,7 @@ final class ExitCodesPage {
         Use the exit code to decide what a script or a supervisor does next. Exit codes are stable across releases, while the
         wording of messages may change. Errors and warnings go to standard error, and a warning never changes the exit code.
 
-        For example, this step of a pipeline tells a difference from a failure:
+        For example, this step of a pipeline distinguishes a difference from a failure:
 
         ```shell
         status=0
@@ -58,7 +58,7 @@ final class ExitCodesPage {
 
         | code | meaning |
         |---|---|
-        | %s | A port is in use, or the data directory is not writable, is damaged, or belongs to a newer version or another product. |
+        | %s | A port is in use, the server cannot resolve its own name in `--cluster-members`, or the data directory is not writable, is damaged, or belongs to a newer version or another product. |
         | %s | A [setting](server-settings.md) is invalid, or names a file that cannot be used. |
         | %s | The server ran out of memory. It exits so that a supervisor can restart it. |
         | %s | The server shut down after SIGTERM. The shutdown takes at most `--shutdown-grace`, plus `--leave-grace` in a cluster. |

@@ -11,6 +11,7 @@ import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListMembersResponse;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.ServerSummary;
+import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The command {@code status}. */
 @Command(description = "Shows the server status, with totals and problems of the whole cluster.")
@@ -30,6 +32,12 @@ final class StatusCommand extends ServerCommand {
 
     /** A source registry that hangs must not hold up the status of the server. */
     private static final long MIGRATION_TIMEOUT_S = 5;
+
+    @Option(
+            names = "--check",
+            description =
+                    "Report the result in the exit code. Exits with 3 if there is a problem. Exits with 1 if no problem is known, but a member has not reported.")
+    private boolean isCheck;
 
     @Override
     protected void run(Connection server, PrintWriter out) {
@@ -96,6 +104,15 @@ final class StatusCommand extends ServerCommand {
         } else if (all.getProblem().isEmpty()
                 && all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
             invocation.warn(OutdatedText.gap(all.getProblemReport().getOutdatedClients()));
+        }
+        if (isCheck && StatusProblems.hasAny(all.getProblemReport())) {
+            throw CommandException.found("There are problems that need attention.");
+        }
+        if (isCheck
+                && (!all.getProblem().isEmpty()
+                        || !older.isEmpty()
+                        || all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0)) {
+            throw new CommandException("The check is incomplete, because a member has not reported all its problems.");
         }
     }
 

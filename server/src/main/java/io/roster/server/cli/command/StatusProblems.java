@@ -24,6 +24,16 @@ final class StatusProblems {
 
     private StatusProblems() {}
 
+    /** Whether {@link #addTo} shows a problem for this report. */
+    static boolean hasAny(ProblemReport report) {
+        return report.getProblemsCount() > 0
+                || report.getUnavailableServicesCount() > 0
+                || report.getRejectedConfigsCount() > 0
+                || report.getOutdatedClients().getTotal() > 0
+                || report.getRollbacks().getTotal() > 0
+                || report.getRejectedClients().getTotal() > 0;
+    }
+
     static void addTo(Table table, ServerSummary all) {
         ProblemReport report = all.getProblemReport();
         Multimaps.index(report.getProblemsList(), StatusProblems::remedy)

@@ -112,6 +112,7 @@ class AllMembersTest extends Sites {
                 "call ListDiscoveryClients {\"allServers\":true}")) {
             assertThat(run(asked, line)).as(line).contains(silent(1, 2)).endsWith("exit 0");
         }
+        Site.eventually(() -> assertThat(run(asked, "status --check --json")).endsWith("exit 3"));
         for (String line : List.of("clients unknown", "held orders --decide keep", "config listeners a.txt")) {
             assertThat(run(asked, line)).as(line).contains(silent(1, 2)).endsWith("exit 1");
         }

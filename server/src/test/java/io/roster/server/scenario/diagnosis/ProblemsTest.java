@@ -52,13 +52,14 @@ class ProblemsTest extends Sites {
     private static void awaitProblem(Site site, String text, String series) {
         eventually(() -> {
             assertThat(site.roster("status")).contains(text);
+            assertThatThrownBy(() -> site.roster("status", "--check")).hasMessageContainingAll(text, "need attention");
             assertThat(metrics(site)).contains(series + " 1.0");
         });
     }
 
     private static void awaitNoProblem(Site site) {
         eventually(() -> {
-            assertThat(site.roster("status")).doesNotContain("Problem", "warning");
+            assertThat(site.roster("status", "--check")).doesNotContain("Problem", "warning");
             assertThat(metrics(site)).doesNotContainPattern("roster_(problem|service_unavailable)\\{.*} 1");
         });
     }
