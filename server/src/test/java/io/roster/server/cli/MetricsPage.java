@@ -48,6 +48,7 @@ final class MetricsPage {
                         .set(Setting.LEAVE_GRACE, 0)
                         .set(Setting.STARTUP_GRACE, 0)
                         .set(Setting.CHECK_LOST_CLIENTS, false)
+                        .set(Setting.EUREKA_NAMESPACE, "public")
                         .set(Setting.CLUSTER_PORT, port)
                         .set(Setting.CLUSTER_MEMBERS, "127.0.0.1:" + port + ",127.0.0.1:" + Ports.free())
                         .start();
@@ -85,12 +86,10 @@ final class MetricsPage {
         # Metrics
 
         This page lists the metrics, beginning with those that answer the most common questions. To set up Prometheus, see
-        [Monitor Roster](monitoring.md#prometheus-and-grafana).
+        [Monitor Roster](monitoring.md#prometheus-and-grafana), which also has alert rules and a Grafana dashboard.
 
         Each server exposes Prometheus metrics at `/metrics` on its main port, including the standard `jvm_` and `process_`
-        metrics. Metric names are stable across releases. If authentication is on, Prometheus needs a token with the role `read`
-        in the namespace `*`. A [Grafana dashboard](monitoring/grafana-dashboard.json) and [alert rules](monitoring/alerts.yml)
-        are included for a scrape job named `roster`.
+        metrics. Metric names are stable across releases.
 
         ## Key metrics
 
@@ -109,7 +108,7 @@ final class MetricsPage {
 
         ## All metrics
 
-        Only cluster members expose the metrics with the label `member`.
+        Only cluster members expose the metrics with the label `member`. The protocol `eureka` needs `--eureka-namespace`.
 
         A lane is a task queue of limited size for one kind of work, such as `http`, `snapshot` or `audit`.
         Which lanes exist depends on the features in use, and their names may change between releases.
