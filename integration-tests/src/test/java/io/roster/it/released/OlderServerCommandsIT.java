@@ -66,6 +66,7 @@ class OlderServerCommandsIT {
             assertThat(run(old, "config get a --linearizable", 1)).contains("has not confirmed a linearizable read");
             assertThat(run(old, "rollout start a.yaml --deadline 1h", 1)).contains("too old for --fail-if");
             assertThat(run(old, "secret status", 1)).contains("may be too old");
+            assertThat(run(old, "status --check", 1)).contains("The check is incomplete");
         }
     }
 

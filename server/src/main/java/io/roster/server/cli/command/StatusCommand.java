@@ -105,13 +105,19 @@ final class StatusCommand extends ServerCommand {
                 && all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
             invocation.warn(OutdatedText.gap(all.getProblemReport().getOutdatedClients()));
         }
-        if (isCheck && StatusProblems.hasAny(all.getProblemReport())) {
+        if (isCheck) {
+            check(all, older);
+        }
+    }
+
+    /** Fails unless all members have reported, and none has a problem. */
+    private static void check(ServerSummary all, List<String> olderMembers) {
+        if (StatusProblems.hasAny(all.getProblemReport())) {
             throw CommandException.found("There are problems that need attention.");
         }
-        if (isCheck
-                && (!all.getProblem().isEmpty()
-                        || !older.isEmpty()
-                        || all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0)) {
+        if (!all.getProblem().isEmpty()
+                || !olderMembers.isEmpty()
+                || all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
             throw new CommandException("The check is incomplete, because a member has not reported all its problems.");
         }
     }
