@@ -452,6 +452,7 @@ SPDX-License-Identifier: Apache-2.0
               <schemaVersion>1.5</schemaVersion>
               <includeTestScope>false</includeTestScope>
               <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
             </configuration>
           </execution>
         </executions>

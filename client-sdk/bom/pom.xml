@@ -56,6 +56,13 @@ It has no parent: projects that import it would get the versions of all librarie
         <artifactId>maven-install-plugin</artifactId>
         <version>3.2.0</version>
       </plugin>
+      <plugin>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.2.0</version>
+        <configuration>
+          <deployAtEnd>true</deployAtEnd>
+        </configuration>
+      </plugin>
       <!-- Other projects get a pom that names the version itself, because they do not have the property. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -86,11 +86,16 @@ SPDX-License-Identifier: Apache-2.0
       <properties>
         <roster.version>${revision}</roster.version>
         <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
         <!-- Otherwise the jars would keep the starter of an earlier build. -->
         <maven.jar.forceCreation>true</maven.jar.forceCreation>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.2.0</version>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
