@@ -253,6 +253,7 @@ SPDX-License-Identifier: Apache-2.0
                   <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
                   <excludes>
                     <exclude>org/apache/ratis/thirdparty/io/**</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/native/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/services/**</exclude>

@@ -22,6 +22,10 @@ Puts the files of all packages together: target/root is what the archive, the De
     <copy file="../target/roster-server.jar" todir="target/root/lib"/>
     <copy file="../../LICENSE" todir="target/root"/>
     <copy file="../target/roster-server-sbom.json" tofile="target/root/sbom.json"/>
+    <exec executable="${java.home}/bin/java" logError="true" failonerror="true">
+      <arg line="-XX:TieredStopAtLevel=1 -cp target/root/lib/roster-server.jar sbom/AddNestedLibraries.java"/>
+      <arg line="sbom/nested-libraries.txt target/root/lib/roster-server.jar target/root/sbom.json"/>
+    </exec>
     <copy file="target/root/sbom.json" tofile="${release}/roster-${version}.cdx.json"/>
     <echo file="target/root/VERSION" message="${version}+${commit}&#10;"/>
     <copy todir="target/root/licenses" includeEmptyDirs="false">
@@ -30,6 +34,9 @@ Puts the files of all packages together: target/root is what the archive, the De
     </copy>
     <copy todir="target/root/licenses">
       <fileset dir="licenses"/>
+    </copy>
+    <copy todir="target/root/licenses/fastdoubleparser">
+      <fileset dir="target/root/licenses/jackson-core" includes="FastDoubleParser*"/>
     </copy>
   </target>
 
