@@ -4,6 +4,7 @@ SPDX-FileCopyrightText: The Roster authors
 SPDX-License-Identifier: Apache-2.0
 
 Puts the files of all packages together: target/root is what the archive, the Debian package and the image contain.
+The archive also gets target/archive, so that the manual can be followed without a checkout.
 -->
 <project default="all">
   <loadfile property="commit" srcfile="target/commit"/>
@@ -12,7 +13,7 @@ Puts the files of all packages together: target/root is what the archive, the De
     <filter token="commit" value="${commit}"/>
   </filterset>
 
-  <target name="all" depends="root, manual, completions, debian, chart, example, maven, image"/>
+  <target name="all" depends="root, manual, completions, debian, chart, example, maven, image, archive"/>
 
   <target name="root">
     <delete dir="${release}"/>
@@ -46,10 +47,19 @@ Puts the files of all packages together: target/root is what the archive, the De
       <fileset dir="archive" includes="README.md"/>
     </copy>
     <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>
+    <copy todir="target/root/proto">
+      <fileset dir="../../proto/src/main/proto"/>
+    </copy>
+    <copy file="../../integration-tests/src/test/python/replaced_connections.py" todir="target/root/python"/>
+    <!-- Links to those files lead to their copies. -->
+    <replaceregexp match="(\]\((?:\.\./)*)\.\./(?:proto/src/main/(?=proto)|integration-tests/src/test/(?=python/replaced_connections))"
+                   replace="\1" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
+    </replaceregexp>
     <!-- Links to files that only the repository has become text. -->
-    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto|release|src)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
+    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto(?!/roster/)|release|src)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
                    replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
-      <fileset dir="target/root" includes="*.md, docs/*.md"/>
+      <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
     </replaceregexp>
   </target>
 
@@ -102,7 +112,8 @@ Puts the files of all packages together: target/root is what the archive, the De
       <sequential>
         <copy file="../../@{module}/target/published.pom" tofile="@{to}/@{name}-${version}.pom"/>
         <copy todir="@{to}">
-          <fileset dir="../../@{module}/target" includes="@{name}-${version}*.jar" erroronmissingdir="false"/>
+          <fileset dir="../../@{module}/target" erroronmissingdir="false"
+                   includes="@{name}-${version}.jar, @{name}-${version}-sources.jar, @{name}-${version}-javadoc.jar"/>
         </copy>
       </sequential>
     </macrodef>
@@ -123,6 +134,19 @@ Puts the files of all packages together: target/root is what the archive, the De
       <fileset dir="image"/>
       <filterset refid="build"/>
     </copy>
+  </target>
+
+  <target name="archive">
+    <delete dir="target/archive"/>
+    <copy todir="target/archive">
+      <fileset dir="target" includes="chart/**"/>
+      <fileset dir="archive" includes=".dockerignore"/>
+      <!-- The JUnit extension contains the whole server again. -->
+      <fileset dir="${release}" includes="Dockerfile, entrypoint, maven/**" excludes="**/roster-junit/**"/>
+    </copy>
+    <!-- This Dockerfile is inside the archive. A strict umask may have made the unpacked files private. -->
+    <replace file="target/archive/Dockerfile" token="ADD roster-${version}.tar.gz /opt/" failOnNoReplacements="true"
+             value="COPY . /opt/roster-${version}/&#10;RUN find /opt/roster-${version} \( ! -perm -o=r -o -name roster \) -exec chmod a+rx {} +"/>
   </target>
 
   <!-- Runs after the packages are made. The format is that of sha256sum. -->

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Roster @version@+@commit@. In the folder of the release: docker build -t roster:@version@ .
+# Roster @version@+@commit@. In this directory: docker build -t roster:@version@ .
 ARG BASE=docker.io/library/debian:trixie-slim
 FROM $BASE
 ENV LANG=C.UTF-8 JAVA_HOME=/opt/java/openjdk
