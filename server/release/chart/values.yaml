@@ -13,6 +13,12 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# The objects are named after the release. Set these before you install: helm upgrade keeps the installed names.
+# Appended to the name of the release, unless that already contains it.
+nameOverride: ""
+# The whole name. It takes precedence over nameOverride.
+fullnameOverride: ""
+
 # Only for trying Roster out: turns off authentication and TLS, so you need no Secrets.
 # Anyone who can reach a server then has full access.
 insecure: false
@@ -27,7 +33,7 @@ secretKeysSecret: ""
 signOnSecret: ""
 
 # More server settings, named like the options of roster server without the leading dashes.
-# For example, dns-port: 8053 turns DNS on, and also creates the Service RELEASE-dns.
+# For example, dns-port: 8053 turns DNS on, and also creates the Service NAME-dns.
 settings: {}
 # Kubernetes fields for the server's container and pod. Example: env: [{name: JAVA_OPTS, value: -Xmx512m}].
 env: []
@@ -89,7 +95,7 @@ securityContext: {}
 # The server does not call the Kubernetes API, and needs no ServiceAccount of its own.
 serviceAccount:
   create: false
-  # Default: the name of the release if create is true, and otherwise the namespace's default ServiceAccount.
+  # Default: the name of the StatefulSet if create is true, and otherwise the namespace's default ServiceAccount.
   name: ""
   # Used only if create is true.
   annotations: {}

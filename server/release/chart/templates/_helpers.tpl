@@ -8,11 +8,54 @@ helm upgrade --reuse-values also keeps the defaults of the installed chart. So a
 values that a released chart lacks: (.Values.service).type, not .Values.service.type.
 */}}
 
+{{/* The name that the values ask for. */}}
+{{- define "roster.requestedName" }}
+{{- $suffix := .Values.nameOverride | default "" }}
+{{- if .Values.fullnameOverride }}{{ .Values.fullnameOverride }}
+{{- else if contains $suffix .Release.Name }}{{ .Release.Name }}
+{{- else }}{{ .Release.Name }}-{{ $suffix }}
+{{- end }}
+{{- end }}
+
+{{/* The name of this release's StatefulSet, or nothing. A parent chart may have other StatefulSets. */}}
+{{- define "roster.installedName" }}
+{{- $name := "" }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if and
+  (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name)
+  (eq (dig "labels" "app.kubernetes.io/name" $.Chart.Name .metadata) $.Chart.Name)
+  (eq (toString .spec.serviceName) (print .metadata.name "-members")) }}
+{{- $name = .metadata.name }}
+{{- end }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/*
+The name of the objects. An installed release keeps its name, because a renamed StatefulSet gets empty volumes, and
+because released charts ignored the overrides. helm template does not see the installed name.
+*/}}
+{{- define "roster.fullname" }}
+{{- $name := include "roster.requestedName" . }}
+{{- if .Release.IsUpgrade }}
+{{- /* An upgrade without overrides needs no permission to list StatefulSets. */}}
+{{- $serviceName := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "spec" "serviceName" "" }}
+{{- if or (ne $name .Release.Name) (ne $serviceName (print $name "-members")) }}
+{{- $name = include "roster.installedName" . | default $name }}
+{{- end }}
+{{- end }}
+{{- /* Kubernetes appends 11 characters for a label of the pods, which may have 63. */}}
+{{- if not (or (eq $name .Release.Name) (regexMatch "^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$" $name)) }}
+{{- fail (printf "nameOverride or fullnameOverride: %s (expected: a lowercase DNS label of up to 52 characters)" $name) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
 {{/* Labels as JSON. Argument: a list of the context and further labels. Selectors are immutable and use only app. */}}
 {{- define "roster.labels" }}
 {{- $root := first . }}
 {{- $labels := dict
-  "app" $root.Release.Name
+  "app" (include "roster.fullname" $root)
   "app.kubernetes.io/name" $root.Chart.Name
   "app.kubernetes.io/instance" $root.Release.Name
   "app.kubernetes.io/version" ($root.Chart.AppVersion | replace "+" "_")
@@ -46,7 +89,7 @@ values that a released chart lacks: (.Values.service).type, not .Values.service.
 {{/* Fails if the running servers cannot follow the change of replicas. helm template does not see them. */}}
 {{- define "roster.checkScaling" }}
 {{- $replicas := int .Values.replicas }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "roster.fullname" .) }}
 {{- $running := int .spec.replicas }}
 {{- /* Kubernetes stops all surplus pods at once, and the rest must be a quorum of at most five voters. */}}
 {{- $least := sub $running (min 2 (div (sub $running 1) 2)) }}
@@ -69,7 +112,7 @@ values that a released chart lacks: (.Values.service).type, not .Values.service.
 {{- $account = dict "name" $account }}
 {{- end }}
 {{- if $account.create }}
-{{- $_ := set $account "name" ($account.name | default .Release.Name) }}
+{{- $_ := set $account "name" ($account.name | default (include "roster.fullname" .)) }}
 {{- end }}
 {{- toJson $account }}
 {{- end }}
@@ -84,7 +127,7 @@ Templates can read neither the schema nor values.yaml, so the names are listed h
   "signOnSecret" "settings" "env" "envFrom" "extraVolumes" "extraVolumeMounts" "commonLabels" "podLabels"
   "podAnnotations" "service" "ingress" "serviceMonitor" "storage" "resources" "podSecurityContext" "securityContext"
   "serviceAccount" "topologySpreadConstraints" "affinity" "terminationGracePeriodSeconds" "extraContainers"
-  "nodeSelector" "tolerations" "global" }}
+  "nodeSelector" "tolerations" "nameOverride" "fullnameOverride" "global" }}
 {{- $known = concat $known (include "roster.podFields" . | fromJsonArray) }}
 {{- $unknown := list }}
 {{- range $key, $_ := .Values }}

@@ -8,7 +8,7 @@ SPDX-License-Identifier: Apache-2.0
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "roster.fullname" . }}
   labels: {{ include "roster.labels" (list .) }}
   {{- with $ingress.annotations }}
   annotations: {{ toJson . }}
@@ -30,7 +30,7 @@ spec:
             pathType: Prefix
             backend:
               service:
-                name: {{ .Release.Name }}
+                name: {{ include "roster.fullname" . }}
                 port:
                   name: http
 {{- end }}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
-{{- $name := .Release.Name }}
+{{- $name := include "roster.fullname" . }}
 {{- $scheme := ternary "HTTP" "HTTPS" .Values.insecure }}
 {{- $replicas := int .Values.replicas }}
 {{- if or (lt $replicas 1) (gt $replicas 9) }}
@@ -66,7 +66,7 @@ metadata:
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ $replicas }}
-  # All servers start together: the first durable change needs all of them.
+  # All servers start together: they need each other to form a quorum.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -165,18 +165,29 @@ spec:
               containerPort: {{ . }}
               protocol: UDP
             {{- end }}
+          # Not /health/ready: a restart does not help a server that waits for the other members.
+          startupProbe:
+            httpGet:
+              path: /health/live
+              port: {{ $ports.http }}
+              scheme: {{ $scheme }}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300
           readinessProbe:
             httpGet:
               path: /health/ready
               port: {{ $ports.http }}
               scheme: {{ $scheme }}
             periodSeconds: 2
+            timeoutSeconds: 5
           livenessProbe:
             httpGet:
               path: /health/live
               port: {{ $ports.http }}
               scheme: {{ $scheme }}
-            initialDelaySeconds: 90
+            timeoutSeconds: 5
+            failureThreshold: 6
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - name: data
@@ -225,7 +236,7 @@ spec:
             storage: {{ .Values.storage.size }}
 
 {{- define "roster.options" }}
-{{- $name := .Release.Name }}
+{{- $name := include "roster.fullname" . }}
 - --bind=0.0.0.0
 - --data-dir=/data
 - --cluster-members=file:/etc/roster/members/members

@@ -10,7 +10,7 @@ SPDX-License-Identifier: Apache-2.0
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "roster.fullname" . }}
   labels: {{ include "roster.labels" (list . $monitor.labels) }}
 spec:
   jobLabel: app.kubernetes.io/name
@@ -32,7 +32,7 @@ spec:
           name: {{ quote $monitor.tokenSecret }}
           key: token
       tlsConfig:
-        serverName: {{ .Release.Name }}
+        serverName: {{ include "roster.fullname" . }}
         ca:
           secret:
             name: {{ quote .Values.tlsSecret }}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
-{{- $name := .Release.Name }}
+{{- $name := include "roster.fullname" . }}
 {{- $ports := include "roster.ports" . | fromJson }}
 apiVersion: v1
 kind: Service
@@ -18,13 +18,20 @@ spec:
   selector:
     app: {{ $name }}
   # By number: the pods of an earlier chart have no port names, and must get traffic during the upgrade.
+  # Without appProtocol, a service mesh would take the names http and grpc for plaintext.
   ports:
     - name: http
       port: 8848
       targetPort: {{ $ports.http }}
+      {{- if not .Values.insecure }}
+      appProtocol: https
+      {{- end }}
     - name: grpc
       port: 9848
       targetPort: {{ $ports.grpc }}
+      {{- if not .Values.insecure }}
+      appProtocol: tls
+      {{- end }}
 ---
 # Gives each server a name that the others can find before it is ready.
 apiVersion: v1
@@ -40,6 +47,9 @@ spec:
   ports:
     - name: cluster
       port: {{ $ports.cluster }}
+      {{- if not .Values.insecure }}
+      appProtocol: tls
+      {{- end }}
 {{- if $ports.dns }}
 ---
 # DNS has no authentication, so service.type must not expose it.
