@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.manual.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The Helm chart as a real API server and its controllers judge it. */
 @Tag("packages")
@@ -93,6 +95,48 @@ class ChartIT {
         try (ScalingScenario scenario = new ScalingScenario(plane, folder)) {
             scenario.run();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIXED_MEMBERS", "RELEASED"})
+    void anUpgradeKeepsTheNamesThatIgnoredTheOverrides(ChartVersion old) throws Exception {
+        new NamingScenario(Release.in(plane, "baseline")).upgradeFrom(old);
+    }
+
+    @Test
+    void aNewReleaseTakesItsNameFromTheOverridesAndKeepsIt() throws Exception {
+        Files.writeString(plane.file("all.yaml"), ALL_OPTIONS);
+        new NamingScenario(Release.in(plane, "baseline")).installAndRename("-f all.yaml");
+    }
+
+    @Test
+    void anUpgradeAddsTheTlsProtocolsAndTheStartupProbe() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        release.apply(ChartVersion.RELEASED, "").succeeded();
+
+        assertThat(release.apply(ChartVersion.CURRENT, "").succeeded()).doesNotContain("WARNING: ");
+
+        assertThat(release.get("services").findValuesAsText("appProtocol")).containsExactly("https", "tls", "tls");
+        JsonNode container = release.get("statefulsets/roster").at("/spec/template/spec/containers/0");
+        assertHas(container.at("/startupProbe/httpGet"), "{path: '/health/live', port: 8848, scheme: 'HTTPS'}");
+        assertThat(container.findValuesAsText("timeoutSeconds")).containsExactly("5", "5", "5");
+    }
+
+    @Test
+    void aRestrictedNamespaceAdmitsTheScheduledBackupOfTheManual() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        List<JsonNode> objects = Runbook.backupObjects();
+
+        release.call(
+                "POST",
+                "persistentvolumeclaims?fieldValidation=Strict",
+                objects.get(0).toString());
+        JsonNode job = release.call(
+                "POST", "cronjobs?fieldValidation=Strict", objects.get(1).toString());
+        JsonNode pod = job.requiredAt("/spec/jobTemplate/spec/template/spec");
+        release.call("POST", "pods", "{metadata: {name: 'backup'}, spec: %s}".formatted(pod));
+
+        assertThat(release.list("pods")).hasSize(1);
     }
 
     @Test
@@ -263,7 +307,10 @@ class ChartIT {
         serviceAccount.nmae=registry      | no effect: ["serviceAccount.nmae"]. | serviceAccountName
         serviceAccount.name=registry      | serviceAccountName: "registry"      | kind: ServiceAccount
         serviceAccount=registry           | serviceAccountName: "registry"      | WARNING
-        runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
+        insecure=true                     | scheme: HTTP                        | appProtocol:
+            nameOverride=eu                   | serviceName: roster-eu-members      | WARNING
+            nameOverride=roster               | serviceName: roster-members         | roster-roster
+            runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
         affinity.podAntiAffinity.a=b      | podAntiAffinity: {"a":"b"}          | kubernetes.io/hostname
         """)
     void valuesAreRendered(String values, String present, String absent) throws Exception {
@@ -276,7 +323,8 @@ class ChartIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         replicas=0                          | replicas: 0 (expected: 1 to 9)
-        replicas=three                      | /replicas
+        fullnameOverride=My_Registry        | My_Registry (expected: a lowercase DNS label
+            replicas=three                      | /replicas
         service.type=Public                 | /service/type
         ingress.enable=true                 | properties 'enable' not allowed
         settings.dns-port=70000             | /settings/dns-port

@@ -75,7 +75,8 @@ record Release(ControlPlane plane, String namespace) {
     }
 
     private String path(String resource) {
-        String group = switch (resource.replaceFirst("/.*", "")) {
+        String group = switch (resource.replaceFirst("[/?].*", "")) {
+            case "cronjobs" -> "/apis/batch";
             case "statefulsets" -> "/apis/apps";
             case "poddisruptionbudgets" -> "/apis/policy";
             case "ingresses" -> "/apis/networking.k8s.io";

@@ -45,6 +45,13 @@ class TutorialFilesTest {
     }
 
     @Test
+    void theKubernetesGuideShowsTheDeploymentOfTheShop() throws IOException {
+        String deployment = Tutorial.file("kubernetes/shop.yaml").replaceAll("# SPDX.*|(?s)---.*", "");
+
+        assertThat(Document.MANUAL.resolve("kubernetes.md")).content().contains(deployment.strip());
+    }
+
+    @Test
     void theProjectUsesThisVersionOfRoster() throws IOException {
         assertThat(Tutorial.file("pom.xml")).contains("<roster.version>" + Packages.VERSION + "</roster.version>");
         assertThat(composeService("roster").path("image").asText()).isEqualTo("roster:" + Packages.VERSION);

@@ -117,7 +117,7 @@ class ArchiveIT {
     void theManualIsCompleteAndItsLinksResolve() throws Exception {
         assertThat(folder.resolve(HOME + "/docs").toFile().list())
                 .containsExactlyInAnyOrder(Document.MANUAL.toFile().list());
-        for (String name : Packages.run(folder, "ls */*.md */docs/*.md")
+        for (String name : Packages.run(folder, "find */*.md */docs -name '*.md'")
                 .succeeded()
                 .lines()
                 .toList()) {
@@ -126,6 +126,49 @@ class ArchiveIT {
                     .as(name)
                     .allMatch(link -> Files.exists(page.resolveSibling(link.split("#", 2)[0])));
         }
+    }
+
+    @Test
+    void itHasWhatTheManualNeedsWithoutACheckout() throws Exception {
+        Path home = folder.resolve(HOME);
+
+        Packages.run(home, "diff -r proto " + Document.ROOT.resolve("proto/src/main/proto"))
+                .succeeded();
+        Packages.run(
+                        home,
+                        "HOME=$PWD; "
+                                + Packages.inInstallGuide("mkdir -p ~/.m2").get(0))
+                .succeeded();
+        Packages.run(home, "diff -r -x roster-junit .m2/repository $RELEASE/maven")
+                .succeeded();
+        Packages.run(home, "tar xf $RELEASE/roster-chart-*.tgz; diff -r chart roster")
+                .succeeded();
+        assertThat(home.resolve("Dockerfile")).content().contains("COPY . ").doesNotContain(".tar.gz");
+        assertThat(Files.readAllLines(home.resolve(".dockerignore")))
+                .contains("*", "!entrypoint")
+                .filteredOn(line -> line.startsWith("!"))
+                .allMatch(line -> Files.exists(home.resolve(line.substring(1))));
+        assertThat(home.resolve("docs/other-languages.md"))
+                .content()
+                .contains("](../proto/roster/v1/")
+                .doesNotContain(".py` in the sources");
+    }
+
+    @Test
+    void theSbomHasTheOnlyNettyVersionThatTheJarNames() throws Exception {
+        String version = Packages.run(folder, """
+                jar=$JAVA_HOME/bin/jar server=$(echo */lib/*.jar)
+                $jar xf $server $($jar tf $server | grep netty.versions.properties)
+                sed -n 's/^netty.*[.]version=//p' META-INF/*netty.versions.properties | sort -u
+                """).succeeded();
+
+        assertThat(version).hasLineCount(1);
+        assertThat(new ObjectMapper()
+                        .readTree(folder.resolve(HOME + "/sbom.json").toFile())
+                        .findValuesAsText("purl"))
+                .filteredOn(url -> url.contains("/io.netty/") && !url.contains("tcnative"))
+                .isNotEmpty()
+                .allMatch(url -> url.endsWith('@' + version.strip()));
     }
 
     @Test
