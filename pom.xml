@@ -126,9 +126,8 @@ SPDX-License-Identifier: Apache-2.0
     <roster.all.clients>false</roster.all.clients>
     <!-- When the sources and the javadoc of libraries are packed. Tests do not need them. -->
     <docs.phase>install</docs.phase>
-    <!-- Libraries for other projects set these to false. -->
+    <!-- Libraries for other projects set this to false. -->
     <docs.skip>true</docs.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
   </properties>
@@ -651,14 +650,6 @@ SPDX-License-Identifier: Apache-2.0
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <!-- The libraries need this pom as their parent. -->
-      <plugin>
-        <artifactId>maven-deploy-plugin</artifactId>
-        <inherited>false</inherited>
-        <configuration>
-          <skip>false</skip>
-        </configuration>
       </plugin>
 
       <!-- Checks the format with -Pchecks; `mvn spotless:apply` corrects it. -->

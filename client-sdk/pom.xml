@@ -19,7 +19,6 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <docs.skip>false</docs.skip>
-    <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 
   <dependencies>

@@ -23,6 +23,7 @@ SPDX-License-Identifier: Apache-2.0
     <test.threads>2</test.threads>
     <!-- This module is not published. -->
     <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

@@ -453,7 +453,6 @@ SPDX-License-Identifier: Apache-2.0
               <schemaVersion>1.5</schemaVersion>
               <includeTestScope>false</includeTestScope>
               <skipAttach>true</skipAttach>
-              <skipNotDeployed>false</skipNotDeployed>
             </configuration>
           </execution>
         </executions>

@@ -18,10 +18,6 @@ SPDX-License-Identifier: Apache-2.0
   <artifactId>roster-client-shaded</artifactId>
   <name>Roster Client SDK (Shaded)</name>
 
-  <properties>
-    <maven.deploy.skip>false</maven.deploy.skip>
-  </properties>
-
   <dependencies>
     <!-- Optional: it is inside of this jar. -->
     <dependency>

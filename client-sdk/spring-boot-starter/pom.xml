@@ -20,7 +20,6 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <docs.skip>false</docs.skip>
-    <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The application brings its own Spring, so all of it is provided. -->
     <boot.version>3.5.16</boot.version>
     <boot4.version>4.2.0</boot4.version>

@@ -22,6 +22,7 @@ SPDX-License-Identifier: Apache-2.0
   <properties>
     <release>${maven.multiModuleProjectDirectory}/target/release</release>
     <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
