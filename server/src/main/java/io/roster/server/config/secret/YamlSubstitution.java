@@ -56,7 +56,11 @@ final class YamlSubstitution {
         while (at >= 0 && content.charAt(at) == ' ') {
             at--;
         }
-        return at >= 0 && (content.charAt(at) == '\n' || content.charAt(at) == '\r');
+        return at >= 0 && isLineBreak(content.charAt(at));
+    }
+
+    private static boolean isLineBreak(char character) {
+        return character == '\n' || character == '\r';
     }
 
     /** An event includes the anchor and the tag, and the last line break of a block. */
@@ -96,10 +100,10 @@ final class YamlSubstitution {
     private static int valueLength(ScalarEvent scalar, CharSequence source) {
         String value = scalar.getValue();
         int last = source.length() - 1;
-        while (source.charAt(last) != '\n' && Character.isWhitespace(source.charAt(last))) {
+        while (!isLineBreak(source.charAt(last)) && Character.isWhitespace(source.charAt(last))) {
             last--;
         }
-        boolean isUnterminated = isBlock(scalar) && source.charAt(last) != '\n';
+        boolean isUnterminated = isBlock(scalar) && !isLineBreak(source.charAt(last));
         return isUnterminated && value.endsWith("\n") ? value.length() - 1 : value.length();
     }
 

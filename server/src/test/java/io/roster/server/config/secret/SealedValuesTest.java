@@ -150,6 +150,7 @@ class SealedValuesTest {
                 arguments("a.json", "/* \"¶ */ [\"§\"] // ¶", "\"", "/* \"¶ */ [\"\\\"\"] // ¶"),
                 arguments("key.pem", "§\n", "a\\\nä", "a\\\nä\n"),
                 arguments("a.yaml", "a: |\n  §", "b", "a: \"b\"\n"),
+                arguments("a.yaml", "a: |\r  §\rc: 1", "b", "a: \"b\\n\"\nc: 1"),
                 arguments("a.yaml", "a:\n|\n  §", "b", "a:\n \"b\"\n"),
                 arguments("a.env", "A=§", "$1\\", "A=$1\\"));
     }
