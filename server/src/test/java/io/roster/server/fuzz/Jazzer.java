@@ -24,6 +24,7 @@ record Jazzer(Path directory) {
 
     static final String CORPUS = "corpus";
     static final String COVERAGE = "coverage";
+    static final int MAX_MINUTES = 30;
 
     private static final String SANITIZERS = "com.code_intelligence.jazzer.sanitizers.";
 
@@ -52,7 +53,6 @@ record Jazzer(Path directory) {
 
     private static final int MAX_INPUT_BYTES = 2_048;
     private static final int MAX_SECONDS_PER_INPUT = 60;
-    private static final int MAX_MINUTES = 30;
     private static final int SHOWN_CHARACTERS = 8_000;
 
     /** Fails with the end of Jazzer's output, which has the input in base64, if the target fails. */

@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +79,7 @@ class ParserFuzzTest {
     }
 
     @Tag("pre-release")
+    @Timeout(value = Jazzer.MAX_MINUTES, unit = TimeUnit.MINUTES)
     @ParameterizedTest
     @MethodSource("parsers")
     void alsoInALongRun(Parser parser, @TempDir Path directory) throws Exception {
