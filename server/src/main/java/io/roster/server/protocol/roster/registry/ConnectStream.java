@@ -4,6 +4,7 @@ package io.roster.server.protocol.roster.registry;
 
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
@@ -55,9 +56,12 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
      */
     private @Nullable Handshake pendingHandshake;
 
+    /** Whether the client comes from another server, and has not subscribed here yet. */
+    private boolean mayHaveNewerLists;
+
     /**
-     * Messages that arrived during {@link #pendingHandshake}, or null if there were none. The flow control of the stream
-     * limits their number.
+     * Messages that wait for {@link #pendingHandshake} or {@link #catchUpAgain}, or null if there are none. The flow
+     * control of the stream limits their number.
      */
     private @Nullable Queue<InboundMessage> early;
 
@@ -93,7 +97,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     protected void handle(InboundMessage message) {
-        if (pendingHandshake != null) {
+        if (mayHaveNewerLists && message.bodyCase() == ClientMessage.BodyCase.SUBSCRIBE) {
+            catchUpAgain();
+        }
+        if (pendingHandshake != null || early != null) {
             early = early == null ? new ArrayDeque<>() : early;
             early.add(message);
             return;
@@ -103,6 +110,17 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             fanout().slowConsumers().add(out());
         }
         out().handled();
+    }
+
+    /** A client follows its former server until it has the welcome, so it may have seen changes after the handshake. */
+    private void catchUpAgain() {
+        mayHaveNewerLists = false;
+        CompletableFuture<Boolean> catchUp = parts.members().catchUp();
+        if (!catchUp.isDone()) {
+            early = new ArrayDeque<>();
+            replies.expect();
+            var unused = catchUp.thenRun(() -> loop().execute(this::replyToEarlyMessages));
+        }
     }
 
     private void reply(InboundMessage inbound) {
@@ -194,6 +212,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         parts.access().rejected().onAccepted(caller, null);
         client = created.client();
         session = handshake.welcome(created, fanout(), out(), replies);
+        mayHaveNewerLists = handshake.promisesCurrentLists();
     }
 
     private void finishPendingHandshake() {
@@ -208,6 +227,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         if (client != null) {
             parts.access().rejected().onAccepted(caller, null);
             session = handshake.welcomeBack(client, fanout(), out(), replies);
+            mayHaveNewerLists = handshake.promisesCurrentLists();
         } else {
             try {
                 create(handshake);
@@ -215,6 +235,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
                 replies.refuse(handshake.requestId(), refusal);
             }
         }
+        replyToEarlyMessages();
+    }
+
+    private void replyToEarlyMessages() {
         Queue<InboundMessage> waiting = early == null ? new ArrayDeque<>(0) : early;
         early = null;
         for (InboundMessage next = waiting.poll(); next != null && !out().isClosed(); next = waiting.poll()) {

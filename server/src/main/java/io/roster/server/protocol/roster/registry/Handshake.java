@@ -171,6 +171,11 @@ final class Handshake {
         mayBeOlder = true;
     }
 
+    /** Whether the client comes from another server, and the welcome does not warn of older lists. */
+    boolean promisesCurrentLists() {
+        return hello.getWasConnected() && !mayBeOlder;
+    }
+
     /** Whether the client asks for a session that it had. */
     boolean hasSession() {
         return !hello.getSession().isEmpty();
