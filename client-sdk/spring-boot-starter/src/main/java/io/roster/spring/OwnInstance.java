@@ -5,7 +5,6 @@ package io.roster.spring;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
-import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -173,9 +172,9 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         }
         observer.beforeStop();
         try {
-            boolean isConnected = client.serverStatus().state() == ServerStatus.State.CONNECTED;
             CompletableFuture<Void> removal = reconcile();
-            if (isConnected) {
+            // During a restart or a failover of the server, the client sends the request when it has reconnected.
+            if (!client.isOffline()) {
                 removal.get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
                 // Callers get the new list within milliseconds, but may have chosen this instance just before.
                 Thread.sleep(properties.stopDelay().toMillis());
