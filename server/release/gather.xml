@@ -56,10 +56,16 @@ The archive also gets target/archive, so that the manual can be followed without
                    replace="\1" flags="g" encoding="UTF-8">
       <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
     </replaceregexp>
-    <!-- Links to files that only the repository has become text. -->
-    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto(?!/roster/)|release|src)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
+    <!-- Links to files that only the repository has become text, with a path from its root. -->
+    <replaceregexp match="\]\((?:\.\./)?(?=release/|src/)" replace="](server/" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="*.md, docs/*.md"/>
+    </replaceregexp>
+    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto(?!/roster/)|server)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
                    replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">
       <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
+    </replaceregexp>
+    <replaceregexp match=" \((`[^`]+`) in the sources\)" replace="〔源码中的 \1〕" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="docs/*-zh.md"/>
     </replaceregexp>
   </target>
 

@@ -308,9 +308,9 @@ class ChartIT {
         serviceAccount.name=registry      | serviceAccountName: "registry"      | kind: ServiceAccount
         serviceAccount=registry           | serviceAccountName: "registry"      | WARNING
         insecure=true                     | scheme: HTTP                        | appProtocol:
-            nameOverride=eu                   | serviceName: roster-eu-members      | WARNING
-            nameOverride=roster               | serviceName: roster-members         | roster-roster
-            runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
+        nameOverride=eu                   | serviceName: roster-eu-members      | WARNING
+        nameOverride=roster               | serviceName: roster-members         | roster-roster
+        runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
         affinity.podAntiAffinity.a=b      | podAntiAffinity: {"a":"b"}          | kubernetes.io/hostname
         """)
     void valuesAreRendered(String values, String present, String absent) throws Exception {
