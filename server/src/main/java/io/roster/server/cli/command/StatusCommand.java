@@ -112,7 +112,7 @@ final class StatusCommand extends ServerCommand {
 
     /** Fails unless all members have reported, and none has a problem. */
     private static void check(ServerSummary all, List<String> olderMembers) {
-        if (StatusProblems.hasAny(all.getProblemReport())) {
+        if (StatusProblems.hasAny(all.getProblemReport()) || all.getHeldRemovals() > 0) {
             throw CommandException.found("There are problems that need attention.");
         }
         if (!all.getProblem().isEmpty()

@@ -39,7 +39,9 @@ final class OptionWalk {
         }
 
         boolean differsFrom(Run other) {
-            return !requests.equals(other.requests) || !result.out().equals(other.result.out());
+            return !requests.equals(other.requests)
+                    || !result.out().equals(other.result.out())
+                    || (result.exitCode() == 3 && other.result.exitCode() == 0);
         }
 
         boolean warnsOf(String option) {
