@@ -218,6 +218,7 @@ final class RemoteClaims {
         }
         if (remote.isOverdue() && former == null) {
             // This server has seen its client end or move, which the sender is about to learn.
+            endOutrankedStream(service, remote);
             return;
         }
         boolean isDeregistered = isDeregistered(service, remote);
@@ -233,6 +234,18 @@ final class RemoteClaims {
             return;
         }
         removeReplaced(add(service, home, remote, former));
+    }
+
+    /**
+     * A client that does not number its streams may have got a lower number here than it had beyond a partition. It
+     * must reconnect for a higher one, or the end of the overdue claim would remove its registration everywhere.
+     */
+    private static void endOutrankedStream(ServiceState service, RemoteClaim overdue) {
+        Registration own =
+                service.find(overdue.client().id(), overdue.instance().key());
+        if (own != null && overdue.isAfter(own) && own.client() instanceof ConnectionBasedClient client) {
+            client.onSeenElsewhere(overdue.sessionNumber());
+        }
     }
 
     /** Adds a claim, or puts it in the place of another one. */
