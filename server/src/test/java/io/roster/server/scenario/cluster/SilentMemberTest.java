@@ -120,10 +120,16 @@ class SilentMemberTest extends Sites {
         // The Raft log begins with all members.
         Site.eventually(() -> members.get(0).publish("first", "1"));
         members.get(2).close();
+        // A member is also lost just before the first refused connection is noticed.
+        awaitState(members, MemberView.State.ENDED);
         opened(new ServerSocket(ports.get(2), 1_000, InetAddress.getLoopbackAddress()));
+        awaitState(members, MemberView.State.LOST);
+    }
+
+    private void awaitState(List<Site> members, MemberView.State state) {
         for (Site member : members.subList(0, 2)) {
             Site.eventually(() -> assertThat(member.parts().members().all())
-                    .anyMatch(each -> each.name().equals(silent) && each.state() == MemberView.State.LOST));
+                    .anyMatch(each -> each.name().equals(silent) && each.state() == state));
         }
     }
 
