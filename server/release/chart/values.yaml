@@ -18,6 +18,9 @@ imagePullSecrets: []
 nameOverride: ""
 # The whole name. It takes precedence over nameOverride.
 fullnameOverride: ""
+# Applies both overrides also without access to the cluster, as in helm template and Argo CD. Do not set it for a
+# release that is installed under another name: its servers would be renamed, and start with empty volumes.
+offlineNameOverrides: false
 
 # Only for trying Roster out: turns off authentication and TLS, so you need no Secrets.
 # Anyone who can reach a server then has full access.

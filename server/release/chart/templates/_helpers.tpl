@@ -32,12 +32,26 @@ values that a released chart lacks: (.Values.service).type, not .Values.service.
 {{- end }}
 
 {{/*
+A warning if the overrides are ignored, or nothing. Without access to the cluster, as in helm template, a new release
+looks like one that is installed under another name. Only then does lookup return nothing instead of an empty list.
+*/}}
+{{- define "roster.ignoredOverrides" }}
+{{- if and (ne (include "roster.requestedName" .) .Release.Name) (not .Values.offlineNameOverrides) }}
+{{- if not (lookup "apps/v1" "StatefulSet" .Release.Namespace "") -}}
+WARNING: Without access to the cluster, the name overrides need offlineNameOverrides=true. Renamed servers get empty volumes.
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
 The name of the objects. An installed release keeps its name, because a renamed StatefulSet gets empty volumes, and
-because released charts ignored the overrides. helm template does not see the installed name.
+because released charts ignored the overrides.
 */}}
 {{- define "roster.fullname" }}
 {{- $name := include "roster.requestedName" . }}
-{{- if .Release.IsUpgrade }}
+{{- if include "roster.ignoredOverrides" . }}
+{{- $name = .Release.Name }}
+{{- else if .Release.IsUpgrade }}
 {{- /* An upgrade without overrides needs no permission to list StatefulSets. */}}
 {{- $serviceName := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "spec" "serviceName" "" }}
 {{- if or (ne $name .Release.Name) (ne $serviceName (print $name "-members")) }}
@@ -127,7 +141,7 @@ Templates can read neither the schema nor values.yaml, so the names are listed h
   "signOnSecret" "settings" "env" "envFrom" "extraVolumes" "extraVolumeMounts" "commonLabels" "podLabels"
   "podAnnotations" "service" "ingress" "serviceMonitor" "storage" "resources" "podSecurityContext" "securityContext"
   "serviceAccount" "topologySpreadConstraints" "affinity" "terminationGracePeriodSeconds" "extraContainers"
-  "nodeSelector" "tolerations" "nameOverride" "fullnameOverride" "global" }}
+  "nodeSelector" "tolerations" "nameOverride" "fullnameOverride" "offlineNameOverrides" "global" }}
 {{- $known = concat $known (include "roster.podFields" . | fromJsonArray) }}
 {{- $unknown := list }}
 {{- range $key, $_ := .Values }}

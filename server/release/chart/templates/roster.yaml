@@ -31,7 +31,7 @@
 {{- $account := include "roster.serviceAccount" . | fromJson }}
 {{- $servers := dict "matchLabels" (dict "app" $name) }}
 {{- /* helm template prints no notes. */}}
-{{- with include "roster.unknownValues" . }}
+{{- range list (include "roster.unknownValues" .) (include "roster.ignoredOverrides" .) | compact }}
 # {{ . }}
 {{- end }}
 # Running servers reread this file. With a list in their arguments they would reject new pods, and a StatefulSet

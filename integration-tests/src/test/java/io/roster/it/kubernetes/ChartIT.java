@@ -308,7 +308,11 @@ class ChartIT {
         serviceAccount.name=registry      | serviceAccountName: "registry"      | kind: ServiceAccount
         serviceAccount=registry           | serviceAccountName: "registry"      | WARNING
         insecure=true                     | scheme: HTTP                        | appProtocol:
-        nameOverride=eu                   | serviceName: roster-eu-members      | WARNING
+        nameOverride=eu,offlineNameOverrides=true     | serviceName: roster-eu-members | WARNING
+        fullnameOverride=eu,offlineNameOverrides=true | serviceName: eu-members        | roster-members
+        nameOverride=eu                   | serviceName: roster-members         | roster-eu
+        fullnameOverride=eu               | need offlineNameOverrides=true      | eu-members
+        fullnameOverride=eu --is-upgrade  | serviceName: roster-members         | eu-members
         nameOverride=roster               | serviceName: roster-members         | roster-roster
         runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
         affinity.podAntiAffinity.a=b      | podAntiAffinity: {"a":"b"}          | kubernetes.io/hostname
@@ -323,8 +327,8 @@ class ChartIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         replicas=0                          | replicas: 0 (expected: 1 to 9)
-        fullnameOverride=My_Registry        | My_Registry (expected: a lowercase DNS label
-            replicas=three                      | /replicas
+        fullnameOverride=My_Registry,offlineNameOverrides=true | My_Registry (expected: a lowercase DNS label
+        replicas=three                      | /replicas
         service.type=Public                 | /service/type
         ingress.enable=true                 | properties 'enable' not allowed
         settings.dns-port=70000             | /settings/dns-port

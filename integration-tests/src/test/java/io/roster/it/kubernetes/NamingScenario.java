@@ -22,7 +22,7 @@ record NamingScenario(Release release) {
     void installAndRename(String options) throws Exception {
         assertThat(release.apply(ChartVersion.CURRENT, options + " --set nameOverride=eu,fullnameOverride=registry")
                         .succeeded())
-                .contains("statefulset/registry")
+                .contains("statefulset/registry", "set offlineNameOverrides=true")
                 .doesNotContain("WARNING: ");
 
         for (String kind : KINDS) {
@@ -34,7 +34,7 @@ record NamingScenario(Release release) {
         }
         assertThat(release.apply(ChartVersion.CURRENT, "--set replicas=1").failed())
                 .contains("expected: at least 2");
-        assertUpgradeKeeps("registry", "--set fullnameOverride=other");
+        assertUpgradeKeeps("registry", "--set fullnameOverride=other,offlineNameOverrides=true");
         assertUpgradeKeeps("registry", "--set nameOverride=,fullnameOverride=");
     }
 
