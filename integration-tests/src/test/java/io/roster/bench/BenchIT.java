@@ -169,8 +169,11 @@ class BenchIT {
         assertThat(output())
                 .content()
                 .contains("|  | roster | roster-nacos |", "| register: new instances, 1/s | ")
-                .contains("| durable: configurations, 64 at a time, 1/s | ", "| cluster: no writes after a kill")
-                .doesNotContain("| - |");
+                .contains("| durable: configurations, 64 at a time, 1/s | ", "| cluster: no writes after a kill");
+        // A short round may have too few samples for a p99.
+        assertThat(Files.readAllLines(output()))
+                .filteredOn(row -> !row.contains("latency p99"))
+                .noneMatch(row -> row.contains("| - |"));
         assertThat(results)
                 .extracting(result -> result.path("workload").asText())
                 .containsOnly(
