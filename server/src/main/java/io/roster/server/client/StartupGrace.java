@@ -151,6 +151,11 @@ public final class StartupGrace {
         return !isOver && (earlier == EarlierState.UNKNOWN || earlier == EarlierState.OUTDATED);
     }
 
+    /** Whether this server has restored all instances of its earlier run. A first start may follow the loss of a disk. */
+    public boolean hasRestoredEverything() {
+        return earlier == EarlierState.RESTORED;
+    }
+
     /** Whether lists may lack most instances, because no earlier state was restored. */
     public boolean mayMissMostInstances() {
         return !isOver && earlier == EarlierState.UNKNOWN;

@@ -53,6 +53,8 @@ public record ConnectParts(
         if (have.getEpoch() == registry.epoch()) {
             return have.getRevision() >= 0 ? have.getRevision() : Outbox.HAVE_NOTHING;
         }
-        return startupGrace.isOver() ? Outbox.HAVE_NOTHING : Outbox.HAVE_EARLIER_EPOCH;
+        // A member's snapshot does not show that it has the instances of the other members.
+        boolean isComplete = startupGrace.hasRestoredEverything() && members.equals(Members.NONE);
+        return isComplete || startupGrace.isOver() ? Outbox.HAVE_NOTHING : Outbox.HAVE_EARLIER_EPOCH;
     }
 }
