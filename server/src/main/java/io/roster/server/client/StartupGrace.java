@@ -151,7 +151,10 @@ public final class StartupGrace {
         return !isOver && (earlier == EarlierState.UNKNOWN || earlier == EarlierState.OUTDATED);
     }
 
-    /** Whether this server has restored all instances of its earlier run. A first start may follow the loss of a disk. */
+    /**
+     * Whether this server has restored all instances of its earlier run. This is false at a first start, because an
+     * empty data directory may mean that a disk was lost.
+     */
     public boolean hasRestoredEverything() {
         return earlier == EarlierState.RESTORED;
     }
