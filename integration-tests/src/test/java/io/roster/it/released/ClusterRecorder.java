@@ -42,12 +42,25 @@ final class ClusterRecorder {
                     .atMost(Timeouts.PROCESS)
                     .untilAsserted(() ->
                             operator.require("roster.v1.Config/Publish {key:{dataId:'pool.yaml'},content:'pool: 1'}"));
+            runAJob(operator, cluster.servers().get(0));
             for (String request : ReleasedState.requests("cluster.txt")) {
                 operator.require(request);
             }
             revokeALogin(operator);
-            try (RosterClient canary =
-                    cluster.servers().get(0).client().token(ReleasedState.TOKEN).build()) {
+            logOut(operator);
+            overrideAsAWriter(operator);
+            await().atMost(Timeouts.PROCESS)
+                    .until(
+                            () -> operator.require("roster.v1.Registry/ListInstances {service:{name:'failing'}}"),
+                            list -> !list.at("/instances/0/healthy").asBoolean());
+            try (RosterClient canary = cluster.servers()
+                    .get(0)
+                    .client()
+                    .app("shop")
+                    .token(ReleasedState.TOKEN)
+                    .build()) {
+                canary.registerInstance("shop", "127.0.0.87", 8080);
+                failARollout(operator, canary);
                 startARollout(operator, canary);
                 operator.require("roster.v1.Operator/AddMember {member:'" + RecordedCluster.ADDED_MEMBER + "'}");
                 for (int member = 0; member < cluster.servers().size(); member++) {
@@ -66,20 +79,61 @@ final class ClusterRecorder {
     }
 
     private void revokeALogin(TextClient operator) throws Exception {
-        facts.setProperty("revoked-login", logIn(operator));
+        facts.setProperty("revoked-login", logIn(operator, "ann"));
         operator.require("roster.v1.Operator/RevokeLogins {user:'ann'}");
-        facts.setProperty("valid-login", logIn(operator));
+        facts.setProperty("valid-login", logIn(operator, "ann"));
     }
 
-    private static String logIn(TextClient client) throws Exception {
-        return client.require("roster.v1.Auth/Login {user:'ann',password:'" + PASSWORD + "'}")
+    private void logOut(TextClient operator) throws Exception {
+        String login = logIn(operator, "deployer");
+        assertThat(operator.logOut(login).body()).as("warnings").isEmpty();
+        facts.setProperty("ended-login", login);
+    }
+
+    private void overrideAsAWriter(TextClient client) throws Exception {
+        facts.setProperty("writer-login", logIn(client, "deployer"));
+        client.useToken(facts.getProperty("writer-login"));
+        client.require("PUT /nacos/v1/ns/instance?serviceName=written&ip=127.0.0.84&port=8080&enabled=false");
+        client.useToken(ReleasedState.TOKEN);
+    }
+
+    /** A rollout remembers the user of a client without a name, and how long that client ran. */
+    private static void runAJob(TextClient operator, RosterProcess server) throws Exception {
+        String status = "roster.v1.Config/GetRollout {key:{dataId:'job.yaml'}}";
+        try (RosterClient job =
+                server.client().app("").token(ReleasedState.TOKEN).build()) {
+            job.configs().subscribe("job.yaml", config -> {});
+            operator.require(
+                    "roster.v1.Config/StartRollout {publish:{key:{dataId:'job.yaml'},content:'a: 1'},steps:'100%:1h'}");
+            await().atMost(Timeouts.PROCESS)
+                    .until(() -> operator.require(status).path("applied").asInt() == 1);
+        }
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> operator.require(status).path("applied").asInt() == 0);
+    }
+
+    private static void failARollout(TextClient operator, RosterClient canary) throws Exception {
+        canary.configs().subscribe("rejected.yaml", config -> {
+            if (config.isPresent()) {
+                throw new IllegalArgumentException("the pool is empty");
+            }
+        });
+        operator.require("roster.v1.Config/StartRollout {publish:{key:{dataId:'rejected.yaml'},content:'pool: 0'}}");
+        await().atMost(Timeouts.PROCESS)
+                .until(
+                        () -> operator.require("roster.v1.Config/GetRollout {key:{dataId:'rejected.yaml'}}"),
+                        status -> !status.path("failures").isEmpty());
+    }
+
+    private static String logIn(TextClient client, String user) throws Exception {
+        return client.require("roster.v1.Auth/Login {user:'" + user + "',password:'" + PASSWORD + "'}")
                 .required("accessToken")
                 .asText();
     }
 
     private void startARollout(TextClient operator, RosterClient canary) throws Exception {
         operator.require("roster.v1.Config/StartRollout {publish:{key:{dataId:'pool.yaml'},content:'pool: 2'},"
-                + "steps:'50%:1h,100%:1h',deadlineMs:7200000}");
+                + "steps:'50%:1h,100%:1h',deadlineMs:7200000,requireStart:true,exclusions:[{app:'report'}]}");
         canary.configs().subscribe("pool.yaml", config -> {});
         JsonNode rollout = await().atMost(Timeouts.PROCESS)
                 .until(

@@ -143,12 +143,35 @@ class ReleasedClusterIT {
         }
     }
 
+    @Test
+    void anOverrideCanBeChangedByTheWriterWhoSetIt() throws Exception {
+        if (!facts.containsKey("writer-login")) {
+            // In release 0.5, only operators could set one.
+            return;
+        }
+        RosterProcess server = cluster.servers().get(0);
+        String list = "roster.v1.Registry/ListInstances {service:{name:'written'}}";
+        try (TextClient writer = new TextClient(server.port(), server.grpcPort(), state.messages())) {
+            writer.useToken(facts.getProperty("writer-login"));
+            assertThat(writer.require(list).path("instances")).isEmpty();
+
+            writer.require("PUT /nacos/v1/ns/instance?serviceName=written&ip=127.0.0.84&port=8080&enabled=true");
+
+            assertThat(writer.require(list).path("instances")).hasSize(1);
+        }
+    }
+
     private void assertThatOnlyTheRevokedLoginIsRejected(RosterProcess server) throws Exception {
         try (TextClient user = new TextClient(server.port(), server.grpcPort(), state.messages())) {
             user.useToken(facts.getProperty("valid-login"));
             user.require(READ);
-            user.useToken(facts.getProperty("revoked-login"));
-            assertThat(user.call(READ).status()).isEqualTo("UNAUTHENTICATED");
+            for (String login : List.of("revoked-login", "ended-login")) {
+                // Release 0.5 has stored no logouts.
+                if (facts.containsKey(login)) {
+                    user.useToken(facts.getProperty(login));
+                    assertThat(user.call(READ).status()).as(login).isEqualTo("UNAUTHENTICATED");
+                }
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.roster.proto.cluster.v1.ClusterOuterClass;
 import io.roster.proto.cluster.v1.Connections;
 import io.roster.proto.cluster.v1.Log;
+import io.roster.proto.cluster.v1.OutdatedListeners;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.cluster.v1.WriteRecord;
 import io.roster.proto.storage.v1.Durable;
@@ -67,6 +68,7 @@ class ReleasedMessagesTest {
                     Snapshot.getDescriptor(),
                     Durable.getDescriptor(),
                     Connections.getDescriptor(),
+                    OutdatedListeners.getDescriptor().getFile(),
                     ClusterOuterClass.getDescriptor(),
                     Log.getDescriptor())
             .stream()

@@ -85,6 +85,13 @@ final class TextClient implements AutoCloseable {
         return answer.body();
     }
 
+    /** Ends a login as the console does. */
+    Answer logOut(String login) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/ui/logout"))
+                .header("Cookie", "roster-token=" + login)
+                .POST(HttpRequest.BodyPublishers.noBody()));
+    }
+
     /** Posts a file as a form does. */
     Answer upload(String path, byte[] file) throws IOException, InterruptedException {
         String head = "--boundary\r\nContent-Disposition: form-data; name=\"file\"; filename=\"file.zip\"\r\n\r\n";
