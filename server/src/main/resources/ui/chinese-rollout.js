@@ -35,7 +35,6 @@ export default {
   DEADLINE_PASSED: '该阶段未在 {0} 内通过：{1}',
   TIMER_RESTARTED: '选中的客户端未能连续 {0} 保持健康',
   EXCLUDES_NONE: '排除项 {0} 未匹配任何已知的监听者；若之后有此类客户端启动，该排除项仍会生效',
-  OPTIONS_NEED_UPGRADE: '所有服务器升级后，金丝雀发布才能要求启动验证或排除应用；请查看 roster members',
   VALID_DEADLINE: '长于 {0} 的每个阶段',
   HOW_TO_EXCLUDE: '如果它是正常结束的作业，请排除其应用或用户后重新发布',
   HOW_TO_STOP: '未优雅停机的客户端会被视为崩溃；请在其停止前关闭 Roster 或 Nacos 客户端、注销实例或摘流',

@@ -702,7 +702,6 @@ export const chinese = {
   'Undrain {0}': '恢复 {0} 的流量',
   'Unhealthy instances': '不健康实例',
   'Unread responses': '未读取的响应',
-  'Until all servers are upgraded, a rollout cannot wait for a client to start with the content.': '所有服务器升级之前，金丝雀发布无法等待客户端使用新内容启动。',
   'Unused services': '未使用的服务',
   'Updated the gray version {0} of {1} as revision {2}.': '已更新 {1} 的灰度版本 {0}，修订号 {2}。',
   'Updated {0}. Published as revision {1}.': '已更新 {0}，修订号 {1}。',

@@ -3,7 +3,7 @@
 
 // The form that starts a rollout.
 import { html } from './preact.js';
-import { call, useCall } from './api.js';
+import { call } from './api.js';
 import { t } from './text.js';
 
 const EXAMPLE = `sum by (instance) (rate(http_server_requests_seconds_count{instance=~"$instances", status=~"5.."}[4m]))
@@ -33,16 +33,6 @@ function insertExample({ target }) {
   target.form.elements.failIf.value = EXAMPLE;
 }
 
-/** A cluster with an older server would reject the option. */
-function RequireStart() {
-  const { data } = useCall('Config/ListRollouts', {}, 'never');
-  if (data && !data.supportsApplications) {
-    return html`<p class="soft">${t('Until all servers are upgraded, a rollout cannot wait for a client to start with the content.')}</p>`;
-  }
-  return html`<label class="inline"><input type="checkbox" name="requireStart" defaultChecked />
-    ${t('If a value needs a restart, wait until a client has started with it')}</label>`;
-}
-
 /** The fields that startRollout reads. */
 export const RolloutFields = () => html`
   <p class="soft">${t('Each step gives the change to a share of the listeners of each application, which must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
@@ -50,7 +40,8 @@ export const RolloutFields = () => html`
     <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
     <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, app:NAME, user:NAME" /></label>
     <label>${t('Deadline of each step, in minutes')}<input name="deadline" type="number" min="0.01" step="any" /></label></div>
-  <${RequireStart} />
+  <label class="inline"><input type="checkbox" name="requireStart" defaultChecked />
+    ${t('If a value needs a restart, wait until a client has started with it')}</label>
   <label>${t('Roll back if this PromQL query returns a result')}
     <textarea name="failIf" class="mono" rows="3" maxlength="2000" spellcheck=${false}></textarea></label>
   <div class="row"><button type="button" onClick=${insertExample}>${t('Use the example for Spring Boot')}</button></div>`;

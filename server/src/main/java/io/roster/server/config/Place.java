@@ -83,10 +83,6 @@ public record Place(
         return new Place(client, size, application, instance, services, sessions, chosenMs, next, marks);
     }
 
-    Place withInstance(String next) {
-        return new Place(client, size, application, next, services, sessions, chosenMs, presence, marks);
-    }
-
     private Place withMarks(Set<Mark> next) {
         return new Place(client, size, application, instance, services, sessions, chosenMs, presence, next);
     }

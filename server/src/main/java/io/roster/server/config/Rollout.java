@@ -139,16 +139,6 @@ public record Rollout(
             return new Progress(step, quota, stepMs, stops, places, participants, failures, exclusions, next);
         }
 
-        /** Omits what members of release 0.5 cannot store. */
-        public Progress forOlderMembers() {
-            return withParticipants(List.of())
-                    .withPlaces(
-                            places.stream().map(each -> each.withInstance("")).toList())
-                    .withFailures(failures.stream()
-                            .map(each -> new Failure(each.client(), each.application(), "", each.kind(), each.detail()))
-                            .toList());
-        }
-
         private Progress ended() {
             return withPlaces(List.of())
                     .withParticipants(participants.stream()

@@ -38,8 +38,6 @@ public enum RolloutText implements Template {
     DEADLINE_PASSED("the step did not pass within {0}: {1}"),
     TIMER_RESTARTED("the chosen clients did not stay healthy for {0} without interruption"),
     EXCLUDES_NONE("the exclusion {0} matches no known listener; it applies if such a client starts later"),
-    OPTIONS_NEED_UPGRADE("a rollout can require a start or exclude an application only after all servers are upgraded;"
-            + " see roster members"),
     VALID_DEADLINE("longer than each step of {0}"),
     HOW_TO_EXCLUDE(
             "if it is a job that has ended normally, start the rollout again and exclude its application or user"),

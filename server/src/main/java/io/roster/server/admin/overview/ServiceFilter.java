@@ -53,11 +53,11 @@ record ServiceFilter(ServicePast past, Predicate<ConfigKey> configs) implements 
     @Override
     public boolean test(TimelineEvent event) {
         return switch (event.getKindCase()) {
-            case DEPLOYMENT -> Names.of(event.getDeployment().getService()).equals(past.service());
             case CONFIG -> configs.test(Names.of(event.getConfig().getKey()));
             case ACTION ->
                 concerns(event.getAction().getAction(), event.getAction().getTarget(), event.getAtMs());
-            case INSTANCE -> true;
+            // Members read these from the history of the service.
+            case DEPLOYMENT, INSTANCE -> true;
             case KIND_NOT_SET -> false;
         };
     }

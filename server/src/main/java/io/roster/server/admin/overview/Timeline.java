@@ -90,7 +90,6 @@ public final class Timeline {
         access.authorize(caller, Role.READ, service, "Overview.GetTimeline");
         // Of all namespaces, because configurations may be inherited.
         Visibility visible = new Visibility(access, "", caller);
-        // A member of 0.5 responds for the whole namespace, so the merge filters again.
         var asked = GetTimelineRequest.newBuilder()
                 .setNamespace(service.namespace())
                 .setService(NativeEncoder.ref(service))

@@ -45,7 +45,7 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Participants par
             throw RegistryException.precondition(RolloutText.NEEDS_LARGER_STEP.of(
                     RolloutTexts.noneFits(fleet.size(), steps.all().get(0))));
         }
-        return now.hasOlderMember() ? first.forOlderMembers() : first.withParticipants(participants.all());
+        return first.withParticipants(participants.all());
     }
 
     Progress begin(Progress progress, int step) {

@@ -6,8 +6,6 @@ package io.roster.server.admin.rollout;
  * What a check must know besides the rollout and its clients.
  *
  * @param hasSealedValues whether the new content has any
- * @param hasOlderMember whether a member of release 0.5 judges the same rollout. It takes the share of all clients
- *     together, and cannot store participants
  * @param nowMs the rising clock, which also gives the times of sessions and endings
  */
-record Circumstances(boolean hasSealedValues, boolean hasOlderMember, long nowMs) {}
+record Circumstances(boolean hasSealedValues, long nowMs) {}

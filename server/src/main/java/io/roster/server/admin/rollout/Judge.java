@@ -249,9 +249,6 @@ final class Judge {
 
     /** Only a complete view can show which applications were there at the start. */
     private Progress storable(Progress progress) {
-        if (now.hasOlderMember()) {
-            return progress.forOlderMembers();
-        }
         boolean areKnown = !progress.participants().isEmpty()
                 || (progress.quota() > 0 && seen.unsettled().isEmpty());
         return areKnown ? progress.withParticipants(participants.all()) : progress;

@@ -49,11 +49,7 @@ final class PlaceAssignment {
             (vacated.contains(place) ? givenUp : kept).put(Application.of(place), place);
             isTestedByLarger |= isLarger(selection.participants().of(place));
         }
-        // An older member would take back what exceeds the share of all clients together.
-        int limit = selection.now().hasOlderMember() && !isForAll
-                ? selection.fleet().size() * percent / 100
-                : Rollout.MAX_PLACES - selection.fleet().applications().size();
-        room = limit - CanarySelection.size(kept.values());
+        room = Rollout.MAX_PLACES - selection.fleet().applications().size() - CanarySelection.size(kept.values());
     }
 
     List<Place> places() {

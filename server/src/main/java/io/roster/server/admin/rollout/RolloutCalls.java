@@ -46,7 +46,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -75,7 +74,6 @@ public final class RolloutCalls {
     private final Rollouts rollouts;
     private final OutdatedClients outdated;
     private final RequestWarnings warnings;
-    private final BooleanSupplier hasOlderMember;
     private final AccessControl access;
     private final NativeDecoder decoder;
     private final Lane changes;
@@ -89,7 +87,6 @@ public final class RolloutCalls {
             Rollouts rollouts,
             OutdatedClients outdated,
             Observer observer,
-            BooleanSupplier hasOlderMember,
             AccessControl access,
             NativeDecoder decoder,
             Workers workers) {
@@ -99,7 +96,6 @@ public final class RolloutCalls {
         this.rollouts = rollouts;
         this.outdated = outdated;
         this.warnings = new RequestWarnings(observer);
-        this.hasOlderMember = hasOlderMember;
         this.access = access;
         this.decoder = decoder;
         this.changes = workers.open(CHANGES);
@@ -194,16 +190,7 @@ public final class RolloutCalls {
                 .build();
     }
 
-    private void checkUpgraded() {
-        if (hasOlderMember.getAsBoolean()) {
-            throw RegistryException.precondition(RolloutText.OPTIONS_NEED_UPGRADE.of());
-        }
-    }
-
     private Criteria criteria(StartRolloutRequest request, Steps steps) {
-        if (request.getRequireStart()) {
-            checkUpgraded();
-        }
         long deadlineMs = request.getDeadlineMs();
         if (deadlineMs != 0 && steps.all().stream().anyMatch(step -> step.timeMs() >= deadlineMs)) {
             throw RegistryException.invalid("deadline_ms", deadlineMs, RolloutText.VALID_DEADLINE.of(steps.text()));
@@ -230,7 +217,7 @@ public final class RolloutCalls {
         ListRolloutsResponse.Builder response = ListRolloutsResponse.newBuilder()
                 .setMore(found.size() > PAGE_SIZE)
                 .setSupportsCriteria(true)
-                .setSupportsApplications(!hasOlderMember.getAsBoolean());
+                .setSupportsApplications(true);
         found.stream()
                 .limit(PAGE_SIZE)
                 .forEach(each -> response.addRollouts(encoder(caller, each).summary()));
@@ -287,7 +274,6 @@ public final class RolloutCalls {
 
     private Exclusion exclusion(RolloutExclusion given) {
         if (!given.getApp().isEmpty()) {
-            checkUpgraded();
             return new Exclusion(
                     Exclusion.Kind.APP, NativeDecoder.label("exclusion.app", given.getApp(), MAX_NAME_LENGTH));
         }

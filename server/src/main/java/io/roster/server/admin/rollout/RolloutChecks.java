@@ -140,8 +140,7 @@ public final class RolloutChecks implements AutoCloseable {
                         first -> secretChecks.needsKeys(
                                 entry.key(),
                                 Objects.requireNonNull(entry.lastRollout()).version()));
-        return new Circumstances(
-                isSealed, store.hasOlderMember(), registry.clock().rising().nowMs());
+        return new Circumstances(isSealed, registry.clock().rising().nowMs());
     }
 
     /** Gives a new rollout a status until its first check. */

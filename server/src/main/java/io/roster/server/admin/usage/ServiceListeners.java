@@ -83,8 +83,10 @@ public final class ServiceListeners {
                 .thenComposeAsync(
                         registered -> {
                             List<ObservedInstance> all = InstanceFinder.sorted(registered);
-                            // Also without instances: a member of 0.5 reports none, and only this question shows it as
-                            // silent.
+                            if (all.isEmpty()) {
+                                return CompletableFuture.completedFuture(
+                                        new Found(Map.of(), false, false, registered.silent()));
+                            }
                             return question.askAll(request(service, examined(all)))
                                     .thenApplyAsync(
                                             answers -> join(all, answers.withSilent(registered.silent()), readable),

@@ -211,14 +211,13 @@ class ApplicationRulesTest {
 
     @ParameterizedTest
     @CsvSource({"WORKS, PROMOTED", "EXITS, ROLLED_BACK"})
-    void aRolloutInTheFormOfThePreviousReleaseContinuesUnderTheseRules(Reaction reaction, Outcome.Kind expected) {
+    void aRolloutThatWasStoredWithoutItsApplicationsContinuesUnderTheseRules(Reaction reaction, Outcome.Kind expected) {
         site.launch(new Kind("mailer", Library.SDK, false, reaction, 8_000, Supervisor.NONE), 2);
-        site.hasOlderMember = true;
         start(STEPS);
         site.advance(12_000);
 
+        site.update(progress -> progress.withParticipants(List.of()));
         site.restartServer(3_000);
-        site.hasOlderMember = false;
 
         site.end(expected);
     }

@@ -25,7 +25,6 @@ import io.roster.server.config.Rollout.Progress;
 import io.roster.server.config.Steps;
 import io.roster.server.core.model.Budget;
 import io.roster.server.storage.format.ConfigMapper;
-import io.roster.server.storage.format.FormatVersions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,7 +70,6 @@ final class SimulatedSite {
 
     boolean hasSealedValues;
     boolean hasUserPerApplication;
-    boolean hasOlderMember;
     boolean needsRestart;
     long startupMs;
     Rollout.Criteria criteria = Rollout.Criteria.DEFAULT;
@@ -419,14 +417,11 @@ final class SimulatedSite {
 
     private void execute(ConfigCommand command) {
         var stored = ConfigMapper.stored(command, HistoryLimits.DEFAULT);
-        if (hasOlderMember) {
-            assertThat(FormatVersions.KNOWN.of(stored)).isLessThanOrEqualTo(FormatVersions.OLDEST_MEMBER);
-        }
         state.apply(ConfigMapper.command(stored), HistoryLimits.DEFAULT);
     }
 
     private Circumstances now() {
-        return new Circumstances(hasSealedValues, hasOlderMember, nowMs);
+        return new Circumstances(hasSealedValues, nowMs);
     }
 
     private ConfigEntry entry() {
