@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import io.roster.server.config.Application;
+import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Place.Presence;
@@ -23,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the running clients of a step: its share of each application. Serves one check. */
+/** Chooses the running clients of a step: its share of each application, or an {@link ApplicationShare}. Serves one check. */
 record CanarySelection(Steps steps, long revision, Fleet fleet, Participants participants, Circumstances now) {
 
     private static final long NO_REVISION = -1;
@@ -65,14 +67,25 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Participants par
         PlaceAssignment assignment = new PlaceAssignment(this, progress, givenUp);
         Set<Application> applications = new LinkedHashSet<>(fleet.applications());
         givenUp.forEach(place -> applications.add(Application.of(place)));
-        applications.stream()
-                .sorted(Comparator.comparingInt(each -> -participants.of(each).clients()))
-                .forEach(assignment::fill);
+        applications.stream().sorted(inTurn()).forEach(assignment::fill);
         List<Place> places = assignment.places();
         return places.isEmpty()
                 ? progress
                 : progress.withStep(progress.step(), Math.max(progress.quota(), size(places)))
                         .withPlaces(places);
+    }
+
+    /**
+     * The largest applications first, then those in which harm would show. The one that has run longest is least
+     * likely a job.
+     */
+    private Comparator<Application> inTurn() {
+        Comparator<ClientGroup> clients =
+                mostTellingFirst().thenComparing(group -> !group.isResumed()).thenComparingLong(ClientGroup::sinceMs);
+        return Comparator.<Application>comparingInt(
+                        each -> -participants.of(each).clients())
+                .thenComparing(each -> participants.of(each).role() == Participant.Role.GUEST)
+                .thenComparing(each -> fleet.of(each).stream().findFirst(), Comparators.emptiesLast(clients));
     }
 
     /** Takes the newest places back until no application exceeds its share. */
@@ -104,11 +117,13 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Participants par
 
     /** A deployment stops the old clients. One that has reconnected only looks young. */
     Comparator<ClientGroup> bestFirst() {
+        return mostTellingFirst().thenComparing(ClientGroup::isResumed).thenComparingLong(group -> -group.sinceMs());
+    }
+
+    private Comparator<ClientGroup> mostTellingFirst() {
         return Comparator.<ClientGroup, Boolean>comparing(group -> !group.isFit())
                 .thenComparing(group -> !group.has(revision))
-                .thenComparing(group -> !group.hasInstances())
-                .thenComparing(ClientGroup::isResumed)
-                .thenComparingLong(group -> -group.sinceMs());
+                .thenComparing(group -> !group.hasInstances());
     }
 
     Place place(ClientGroup group, @Nullable Place former) {

@@ -31,6 +31,7 @@ final class PlaceAssignment {
     private final Map<ListenerIdentity, Place> places = new LinkedHashMap<>();
     private final ListMultimap<Application, Place> kept = ArrayListMultimap.create();
     private final ListMultimap<Application, Place> givenUp = ArrayListMultimap.create();
+    private final ApplicationShare applicationShare;
 
     /** How many more clients may be chosen, besides the first of each application. */
     private int room;
@@ -49,6 +50,7 @@ final class PlaceAssignment {
             (vacated.contains(place) ? givenUp : kept).put(Application.of(place), place);
             isTestedByLarger |= isLarger(selection.participants().of(place));
         }
+        applicationShare = new ApplicationShare(percent, selection.fleet(), selection.participants(), kept.keySet());
         room = Rollout.MAX_PLACES - selection.fleet().applications().size() - CanarySelection.size(kept.values());
     }
 
@@ -68,7 +70,10 @@ final class PlaceAssignment {
         chosen.stream()
                 .limit(Rollout.MAX_PLACES - places.size())
                 .forEach(group -> places.put(group.client(), selection.place(group, former.poll())));
-        isTestedByLarger |= !chosen.isEmpty() && isLarger(participant);
+        if (!chosen.isEmpty()) {
+            applicationShare.add(application);
+            isTestedByLarger |= isLarger(participant);
+        }
     }
 
     private List<ClientGroup> choose(Participant participant) {
@@ -85,9 +90,7 @@ final class PlaceAssignment {
                 .toList();
         int share = selection.share(application, step);
         int held = CanarySelection.size(kept.get(application));
-        // During its deployment, an application with a single client has two.
-        boolean isSingle = participant.clients() == 1 && free.size() <= 2 && !participant.mustPass();
-        if (isSingle && isTestedByLarger && !isLastStep) {
+        if (isSingle(participant) && mustWait(participant)) {
             return List.of();
         }
         List<ClientGroup> chosen = new ArrayList<>();
@@ -96,7 +99,7 @@ final class PlaceAssignment {
             boolean fits = held + group.size() <= share && (held == 0 || group.size() <= room);
             boolean sparesAnEqual =
                     index + 1 < free.size() && free.get(index + 1).isFit() == group.isFit();
-            if (fits && (sparesAnEqual || mayChooseTheLast(participant, held, free.size()))) {
+            if (fits && (sparesAnEqual || mayChooseTheLast(participant, held))) {
                 chosen.add(group);
                 held += group.size();
                 room -= group.size();
@@ -105,8 +108,21 @@ final class PlaceAssignment {
         return chosen;
     }
 
+    /** During its deployment, an application with a single client has two. */
+    private boolean isSingle(Participant participant) {
+        return selection.fleet().of(participant.application()).size() <= (participant.clients() == 1 ? 2 : 1);
+    }
+
+    /** An application with a single client has no canary of its own, so other applications go first. */
+    private boolean mustWait(Participant single) {
+        if (isForAll || single.mustPass()) {
+            return false;
+        }
+        return isTestedByLarger ? !isLastStep : !applicationShare.admits(single.application());
+    }
+
     /** Whether a client may be chosen although no equally fit one of its application keeps the stable version. */
-    private boolean mayChooseTheLast(Participant participant, int held, int unchosen) {
+    private boolean mayChooseTheLast(Participant participant, int held) {
         // A drained client that gives up its place has the stable version again.
         if (isForAll || givenUp.get(participant.application()).stream().anyMatch(Place::isHeld)) {
             return true;
@@ -115,7 +131,7 @@ final class PlaceAssignment {
             // Until a step has passed, the content may be what has ended the other clients.
             return (participant.has(Mark.PASSED) || participant.clients() == 1) && (held == 0 || isLastStep);
         }
-        return isLastStep || (held == 0 && (unchosen > 1 || !isTestedByLarger));
+        return isLastStep || held == 0;
     }
 
     private static boolean isLarger(Participant participant) {

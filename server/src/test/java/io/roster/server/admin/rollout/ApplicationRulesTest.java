@@ -59,16 +59,6 @@ class ApplicationRulesTest {
         assertThat(reached()).hasSize(12);
     }
 
-    @Test
-    void singleClientsDoNotWaitIfNoApplicationHasMore() {
-        site.clients.subList(0, 2).clear();
-        site.launch(service("admin", Reaction.WORKS), 1);
-
-        start(STEPS);
-
-        assertThat(reached()).containsExactly("web", "admin");
-    }
-
     @ParameterizedTest
     @EnumSource
     void aWorkerThatExitsInOrderRollsItBackAndItsOtherClientSurvives(Library library) {

@@ -42,13 +42,15 @@ class RolloutSimulationTest {
     private static final long DISTURBED_MS = 240_000;
 
     private static final List<List<Integer>> SHARES =
-            List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100));
+            List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100), List.of(50, 100));
 
     enum Scenario {
         /** Up to three applications of any size. */
         SERVICES,
         /** A file that up to ten small applications share, with workers that register nothing, and with jobs. */
-        SHARED_FILE
+        SHARED_FILE,
+        /** The same with one client in each application. */
+        SINGLE_CLIENTS
     }
 
     @ParameterizedTest
@@ -117,9 +119,13 @@ class RolloutSimulationTest {
             site.checkIntervalMs = oneOf(List.of(1_000L, 2_000L, 3_000L));
             shares = oneOf(SHARES);
             site.affectedPercent = oneOf(List.of(100, 100, 30));
-            boolean isShared = scenario == Scenario.SHARED_FILE;
+            boolean isShared = scenario != Scenario.SERVICES;
             site.hasUserPerApplication = isShared;
-            List<Integer> sizes = isShared ? List.of(1, 2, 2, 2, 3, 5) : List.of(1, 2, 2, 3, 5, 8, 20);
+            List<Integer> sizes = switch (scenario) {
+                case SERVICES -> List.of(1, 2, 2, 3, 5, 8, 20);
+                case SHARED_FILE -> List.of(1, 2, 2, 2, 3, 5);
+                case SINGLE_CLIENTS -> List.of(1);
+            };
             for (int index = isShared ? 1 + random.nextInt(9) : random.nextInt(3); index >= 0; index--) {
                 applications.put(kind("app" + index, !isGood && index == 0), oneOf(sizes));
             }
@@ -149,7 +155,7 @@ class RolloutSimulationTest {
 
         void toItsEnd() {
             planDisturbances();
-            if (scenario == Scenario.SHARED_FILE) {
+            if (scenario != Scenario.SERVICES) {
                 planJobs();
             }
             site.start(
@@ -238,6 +244,13 @@ class RolloutSimulationTest {
             applications.forEach((kind, size) -> require(
                     size == 1 || !isGood || deployed.contains(kind) || count(reached, kind) < size,
                     "a whole application has the content"));
+            int clients = applications.values().stream().mapToInt(size -> size).sum();
+            long chosen = applications.keySet().stream()
+                    .mapToLong(kind -> count(identified, kind))
+                    .sum();
+            require(
+                    step > 0 || shares.get(0) > 50 || clients < 2 || chosen < clients,
+                    "the first step has reached all clients");
         }
 
         /** Outages overlap with each other and with deployments. No client stays away for long on its own. */
