@@ -27,6 +27,11 @@ public record ListenerIdentity(String namespace, String user, String app, String
                 .substring(0, ID_LENGTH);
     }
 
+    /** Whether it is known to run in this process. */
+    public boolean isProcess(String id) {
+        return !process.isEmpty() && process.equals(id);
+    }
+
     /** The number of its characters. */
     int length() {
         return namespace.length() + user.length() + app.length() + address.length() + process.length();

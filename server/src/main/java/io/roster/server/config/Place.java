@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param size how many clients have this identity
  * @param application the name that it is judged under
- * @param instance the {@code ip:port} of its first instance, which names it; empty if it has had none
+ * @param instance the {@code ip:port} of its first instance, which names it; empty if that is unknown
  * @param services where it has had healthy instances; while it starts, those of the client that it replaces
  * @param sessions the IDs of its connections or its process; empty until a starting client listens
  * @param chosenMs when the client got the place: rising clock

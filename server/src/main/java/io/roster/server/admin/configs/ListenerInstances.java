@@ -10,8 +10,10 @@ import io.roster.proto.v1.ListenerName;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.format.StoredMapper;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -47,12 +49,23 @@ public record ListenerInstances(
         return listener.app().isEmpty() && !own.isEmpty() ? own.get(0).getApplication() : listener.app();
     }
 
-    /** The IP address and port of the listener's first instance. Without an instance, its host. */
+    /** The listener's {@link #instanceAddress}, or else its host. */
     public String address(ListenerIdentity listener) {
-        List<ObservedInstance> own = byListener.get(listener);
-        return own.isEmpty()
-                ? listener.address()
-                : Text.address(own.get(0).getIp(), own.get(0).getPort());
+        return instanceAddress(listener, byListener.get(listener)).orElse(listener.address());
+    }
+
+    /**
+     * The IP address and port of a listener's first instance. Empty if it has none, or if instances at several
+     * addresses match only its host: any of them may be a neighbor's.
+     */
+    public static Optional<String> instanceAddress(ListenerIdentity listener, List<ObservedInstance> owned) {
+        return owned.stream()
+                .findFirst()
+                .filter(first -> listener.isProcess(first.getClientProcess())
+                        || owned.stream()
+                                .allMatch(each -> each.getPort() == first.getPort()
+                                        && Host.of(each.getIp()).equals(Host.of(first.getIp()))))
+                .map(first -> Text.address(first.getIp(), first.getPort()));
     }
 
     ListenerName message(ListenerIdentity listener) {

@@ -123,7 +123,8 @@ record CanarySelection(Steps steps, long revision, Fleet fleet, Participants par
     private Comparator<ClientGroup> mostTellingFirst() {
         return Comparator.<ClientGroup, Boolean>comparing(group -> !group.isFit())
                 .thenComparing(group -> !group.has(revision))
-                .thenComparing(group -> !group.hasInstances());
+                .thenComparing(group -> !group.hasInstances())
+                .thenComparing(group -> !group.registrations().isByProcess());
     }
 
     Place place(ClientGroup group, @Nullable Place former) {

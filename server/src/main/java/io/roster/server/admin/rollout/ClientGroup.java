@@ -34,9 +34,9 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
         return Application.of(client, name);
     }
 
-    /** The address of its first instance, which names it; empty if it has none. */
+    /** See {@link Registrations#address}. */
     String instance() {
-        return instances().map(Instance::address).findFirst().orElse("");
+        return registrations().address();
     }
 
     boolean isWithoutSecrets() {
@@ -71,8 +71,23 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
     }
 
     /** Clients with one identity share their instances. */
+    Registrations registrations() {
+        return listeners.get(0).registrations();
+    }
+
     Stream<Instance> instances() {
-        return listeners.get(0).instances().stream();
+        return registrations().instances().stream();
+    }
+
+    /**
+     * Whether its instances are not those of a client with the known services. While a process starts or stops, it has
+     * no instance, and is matched with its neighbors by address.
+     */
+    boolean hasOnlyNeighbors(List<String> known) {
+        return !client.process().isEmpty()
+                && !registrations().isByProcess()
+                && !known.isEmpty()
+                && instances().map(ClientGroup::service).noneMatch(known::contains);
     }
 
     List<Instance> instancesOf(String service) {
@@ -97,7 +112,7 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
         return isHealthy() && !isDrained();
     }
 
-    /** The known services, and those in which all its instances are healthy now. */
+    /** The known services that have not turned out to be a neighbor's, and those in which it is healthy now. */
     List<String> healthyServices(List<String> known) {
         Set<String> unhealthy = instances()
                 .filter(each -> !each.isHealthy())
@@ -107,10 +122,12 @@ record ClientGroup(ListenerIdentity client, List<Listener> listeners) {
                 .map(ClientGroup::service)
                 .filter(each -> !unhealthy.contains(each))
                 .sorted();
-        return Stream.concat(known.stream(), healthy)
-                .distinct()
-                .limit(MAX_SERVICES)
-                .toList();
+        Set<String> ofNeighbors =
+                registrations().neighbors().stream().map(ClientGroup::service).collect(Collectors.toSet());
+        Stream<String> own = known.stream()
+                .filter(each ->
+                        !ofNeighbors.contains(each) || !instancesOf(each).isEmpty());
+        return Stream.concat(own, healthy).distinct().limit(MAX_SERVICES).toList();
     }
 
     /** The name of a service within its namespace. */

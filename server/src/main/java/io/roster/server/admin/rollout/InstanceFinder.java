@@ -32,13 +32,22 @@ public record InstanceFinder(Observer observer, Lane searches) implements Listen
         }
         return ask(() -> request(listeners))
                 .thenApplyAsync(
-                        found -> new ListenerInstances(join(listeners, sorted(found)), found.silent()), searches);
+                        found -> new ListenerInstances(join(listeners, sorted(found), List.of()), found.silent()),
+                        searches);
     }
 
     /** The instances of a service, each from the member that knows its client. */
     public CompletableFuture<Answers<ObservedInstances>> of(ServiceName service) {
         return ask(() -> ObserveInstancesRequest.newBuilder()
                 .setService(StoredMapper.name(service))
+                .build());
+    }
+
+    /** The instances that some processes have registered. */
+    public CompletableFuture<Answers<ObservedInstances>> ofProcesses(String namespace, Set<String> processes) {
+        return ask(() -> ObserveInstancesRequest.newBuilder()
+                .addNamespaces(namespace)
+                .addAllProcesses(processes)
                 .build());
     }
 
@@ -50,10 +59,14 @@ public record InstanceFinder(Observer observer, Lane searches) implements Listen
                 .toList();
     }
 
-    /** Not for an event loop. */
+    /**
+     * The instances that each listener owns. Not for an event loop.
+     *
+     * @param others what else the processes of the listeners have registered
+     */
     public static ListMultimap<ListenerIdentity, ObservedInstance> join(
-            Set<ListenerIdentity> listeners, List<ObservedInstance> instances) {
-        return new InstanceOwners(listeners).group(instances.stream());
+            Set<ListenerIdentity> listeners, List<ObservedInstance> instances, List<ObservedInstance> others) {
+        return new InstanceOwners(listeners).match(instances, others).owned();
     }
 
     /** Waits for this server's scan, so that there are no more scans than threads. */

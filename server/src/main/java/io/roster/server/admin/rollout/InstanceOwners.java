@@ -18,12 +18,21 @@ import java.util.stream.Stream;
 /**
  * Finds the listeners that an instance belongs to: those of the process that has registered it, else those at its
  * address, else those at the address of its client. Nacos clients listen and register on separate connections, and name
- * no process. Immutable.
+ * no process. A listener whose process has registered instances owns only those. Immutable.
  */
 final class InstanceOwners {
 
     private final ListMultimap<String, ListenerIdentity> byProcess;
     private final ListMultimap<Host, ListenerIdentity> byAddress;
+
+    /**
+     * The instances of each listener, in the given order.
+     *
+     * @param neighbors those that match its address, but that it does not own
+     */
+    record Matches(
+            ListMultimap<ListenerIdentity, ObservedInstance> owned,
+            ListMultimap<ListenerIdentity, ObservedInstance> neighbors) {}
 
     InstanceOwners(Set<ListenerIdentity> listeners) {
         byProcess = Multimaps.index(
@@ -39,12 +48,24 @@ final class InstanceOwners {
         return byAddress.values().stream().map(ListenerIdentity::address).collect(Collectors.toSet());
     }
 
-    ListMultimap<ListenerIdentity, ObservedInstance> group(Stream<ObservedInstance> instances) {
-        ListMultimap<ListenerIdentity, ObservedInstance> owned = ArrayListMultimap.create();
-        instances.forEach(instance -> candidates(instance).stream()
-                .filter(listener -> mayOwn(listener, instance))
-                .forEach(listener -> owned.put(listener, instance)));
-        return owned;
+    /** @param others further instances, present or past, which only show whether a process registers any */
+    Matches match(List<ObservedInstance> instances, List<ObservedInstance> others) {
+        Set<ListenerIdentity> registering = Stream.concat(instances.stream(), others.stream())
+                .flatMap(instance -> byProcess.get(instance.getClientProcess()).stream()
+                        .filter(listener -> mayOwn(listener, instance)))
+                .collect(Collectors.toSet());
+        Matches matches = new Matches(ArrayListMultimap.create(), ArrayListMultimap.create());
+        for (ObservedInstance instance : instances) {
+            String namespace = StoredMapper.name(instance.getService()).namespace();
+            for (ListenerIdentity listener : candidates(instance)) {
+                if (listener.namespace().equals(namespace) && mayOwn(listener, instance)) {
+                    boolean isNeighbor =
+                            registering.contains(listener) && !listener.isProcess(instance.getClientProcess());
+                    (isNeighbor ? matches.neighbors() : matches.owned()).put(listener, instance);
+                }
+            }
+        }
+        return matches;
     }
 
     private List<ListenerIdentity> candidates(ObservedInstance instance) {
@@ -62,9 +83,7 @@ final class InstanceOwners {
                 && !listener.app().equals(instance.getClientApp())) {
             return false;
         }
-        return listener.namespace()
-                        .equals(StoredMapper.name(instance.getService()).namespace())
-                && agree(listener.user(), instance.getClientUser())
+        return agree(listener.user(), instance.getClientUser())
                 && agree(listener.app(), instance.getClientApp())
                 && agree(listener.process(), instance.getClientProcess());
     }

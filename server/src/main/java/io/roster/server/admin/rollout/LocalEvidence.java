@@ -22,7 +22,7 @@ import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,14 +58,16 @@ record LocalEvidence(Registry registry, Lane lane) {
             @Nullable ServiceName wholeService) {
 
         boolean matches(ServiceName service) {
-            return service.equals(wholeService) || namespaces.contains(service.namespace());
+            return service.equals(wholeService) || namespaces.contains(service.namespace()) || !processes.isEmpty();
         }
 
-        boolean matches(InstanceKey instance, ClientInfo client) {
-            return wholeService != null
-                    || addresses.contains(Host.of(instance.ip()))
-                    || processes.contains(client.process())
-                    || addresses.contains(Host.of(client.ownHost()));
+        /** An instance in any namespace shows that a process registers its own. */
+        boolean matches(ServiceName service, InstanceKey instance, ClientInfo client) {
+            if (service.equals(wholeService) || processes.contains(client.process())) {
+                return true;
+            }
+            return namespaces.contains(service.namespace())
+                    && (addresses.contains(Host.of(instance.ip())) || addresses.contains(Host.of(client.ownHost())));
         }
     }
 
@@ -77,7 +79,7 @@ record LocalEvidence(Registry registry, Lane lane) {
             for (Registration claim : service.claims()) {
                 ClientInfo client = claim.client().info();
                 InstanceKey key = claim.instance().key();
-                if (!claim.isRemote() && filter.matches(key, client)) {
+                if (!claim.isRemote() && filter.matches(service.name(), key, client)) {
                     found.accept(message(service.name(), key, client)
                             .setClientUser(claim.client().principal())
                             .setApplication(
@@ -103,23 +105,28 @@ record LocalEvidence(Registry registry, Lane lane) {
                 .all()
                 .thenApplyAsync(
                         all -> {
-                            List<ObservedInstance> found = new ArrayList<>();
+                            Set<ObservedInstance> found = new LinkedHashSet<>();
                             for (ServiceHistory history :
                                     Iterables.filter(all, each -> filter.matches(each.service()))) {
                                 for (ListChange change : history.changes()) {
                                     ClientInfo client = change.client();
                                     long atMs = change.atMs() + clockOffsetMs;
-                                    if (change.reason() == ChangeReason.DEREGISTERED
-                                            && atMs >= sinceMs
-                                            && client != null
-                                            && filter.matches(change.key(), client)) {
-                                        found.add(message(history.service(), change.key(), client)
-                                                .setDeregisteredAtMs(atMs)
-                                                .build());
+                                    if (atMs < sinceMs
+                                            || client == null
+                                            || !filter.matches(history.service(), change.key(), client)) {
+                                        continue;
+                                    }
+                                    ObservedInstance.Builder gone = message(history.service(), change.key(), client);
+                                    if (change.reason() == ChangeReason.DEREGISTERED) {
+                                        found.add(gone.setDeregisteredAtMs(atMs).build());
+                                    } else if (change.after() == null
+                                            && filter.processes().contains(client.process())) {
+                                        // Without it, a crashed process would own its neighbor's instances.
+                                        found.add(gone.build());
                                     }
                                 }
                             }
-                            return found;
+                            return List.copyOf(found);
                         },
                         lane);
     }

@@ -32,7 +32,6 @@ public record Observation(
      *
      * @param isEligible false if a gray version or one of its own namespace takes precedence over the rollout
      * @param isWithoutSecrets whether it gets sealed values as ciphertext
-     * @param instances what it has registered in its namespace
      */
     public record Listener(
             ListenerIdentity client,
@@ -40,7 +39,12 @@ public record Observation(
             boolean isEligible,
             boolean isWithoutSecrets,
             Delivery delivery,
-            List<Instance> instances) {}
+            Registrations registrations) {
+
+        public List<Instance> instances() {
+            return registrations.instances();
+        }
+    }
 
     /**
      * A registered instance.

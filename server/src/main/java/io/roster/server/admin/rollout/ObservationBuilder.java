@@ -21,8 +21,6 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.config.ListeningClient;
-import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -98,11 +96,15 @@ final class ObservationBuilder {
     Observation build(Answers<ObservedInstances> answers, Set<String> gone) {
         addSilent(answers);
         unsettled.addAll(Sets.difference(silent, gone));
-        var registered = owners.group(answers.values().stream().flatMap(each -> each.getRegisteredList().stream()));
-        var deregistered = owners.group(answers.values().stream().flatMap(each -> each.getDeregisteredList().stream()));
+        List<ObservedInstance> present = InstanceFinder.sorted(answers);
+        List<ObservedInstance> past = answers.values().stream()
+                .flatMap(each -> each.getDeregisteredList().stream())
+                .toList();
+        InstanceOwners.Matches registered = owners.match(present, past);
+        var deregistered = owners.match(past, present).owned();
         // Clients with one identity share their list: there may be thousands behind a proxy.
-        Map<ListenerIdentity, List<Observation.Instance>> instances =
-                Maps.toMap(clients, client -> instances(registered.get(client)));
+        Map<ListenerIdentity, Registrations> registrations =
+                Maps.toMap(clients, client -> Registrations.of(client, registered));
         return new Observation(
                 Stream.concat(Stream.of(key), state.heirs(key))
                         .map(ConfigKey::namespace)
@@ -114,11 +116,11 @@ final class ObservationBuilder {
                                 each.isEligible(),
                                 each.isWithoutSecrets(),
                                 each.delivery(),
-                                instances.getOrDefault(each.client(), List.of())))
+                                registrations.getOrDefault(each.client(), Registrations.NONE)))
                         .toList(),
                 endings.stream()
                         .map(each -> orderlyIfAnnounced(
-                                each, registered.get(each.client()), deregistered.get(each.client())))
+                                each, registered.owned().get(each.client()), deregistered.get(each.client())))
                         .toList(),
                 List.copyOf(silent),
                 List.copyOf(unsettled));
@@ -143,7 +145,13 @@ final class ObservationBuilder {
         boolean isEligible = state.isOutranked(state.resolve(key.in(namespace), listener.client()), key);
         listeners.merge(
                 new SessionKey(client, session.id()),
-                new Listener(client, session, isEligible, listener.isWithoutSecrets(), listener.delivery(), List.of()),
+                new Listener(
+                        client,
+                        session,
+                        isEligible,
+                        listener.isWithoutSecrets(),
+                        listener.delivery(),
+                        Registrations.NONE),
                 ObservationBuilder::decisive);
         clients.add(client);
     }
@@ -156,20 +164,6 @@ final class ObservationBuilder {
                         && each.delivery().revision() == newer.delivery().revision())
                 .findFirst()
                 .orElse(newer);
-    }
-
-    private static List<Observation.Instance> instances(List<ObservedInstance> registered) {
-        return registered.stream()
-                .map(each -> new Observation.Instance(
-                        StoredMapper.name(each.getService()),
-                        Text.address(each.getIp(), each.getPort()),
-                        each.getApplication(),
-                        each.getHealthy(),
-                        each.getDrained()))
-                .distinct()
-                .sorted(Comparator.comparing(Observation.Instance::application)
-                        .thenComparing(Observation.Instance::address))
-                .toList();
     }
 
     /** Most applications deregister or are drained when they shut down, but do not close their Nacos configuration client. */

@@ -153,16 +153,18 @@ record PlaceChecker(
 
     /** A starting client may turn out to have other services than the one that it replaces. */
     private Place withClient(Place place, ClientGroup group) {
+        boolean isRegistered = group.hasInstances() && !group.hasOnlyNeighbors(place.services());
         boolean hasStarted = place.has(Mark.STARTING)
                 && group.isHealthy()
-                && (place.services().isEmpty() || group.hasInstances());
+                && (place.services().isEmpty() || isRegistered);
+        List<String> known = hasStarted ? List.of() : place.services();
         boolean isNamedNow = hasStarted || place.application().isEmpty();
         Place next = new Place(
                 place.client(),
                 place.size(),
                 isNamedNow ? group.application().name() : place.application(),
-                group.hasInstances() ? group.instance() : place.instance(),
-                group.healthyServices(hasStarted ? List.of() : place.services()),
+                isRegistered ? group.instance() : place.instance(),
+                isRegistered ? group.healthyServices(known) : known,
                 group.sessions(),
                 place.chosenMs(),
                 Presence.PRESENT,

@@ -88,8 +88,9 @@ public final class ServiceListeners {
                                         new Found(Map.of(), false, false, registered.silent()));
                             }
                             return question.askAll(request(service, examined(all)))
-                                    .thenApplyAsync(
-                                            answers -> join(all, answers.withSilent(registered.silent()), readable),
+                                    .thenComposeAsync(
+                                            answers -> withoutNeighbors(
+                                                    service, all, answers.withSilent(registered.silent()), readable),
                                             searches);
                         },
                         searches);
@@ -137,8 +138,38 @@ public final class ServiceListeners {
         return found.build();
     }
 
+    /** A listener at the address of an instance may be another process, whose instances are in other services. */
+    private CompletableFuture<Found> withoutNeighbors(
+            ServiceName service,
+            List<ObservedInstance> instances,
+            Answers<ListenersAt> answers,
+            Predicate<ConfigKey> readable) {
+        Set<String> known = examined(instances).stream()
+                .map(ObservedInstance::getClientProcess)
+                .collect(Collectors.toSet());
+        Set<String> unknown = answers.values().stream()
+                .flatMap(answer -> answer.getEntriesList().stream())
+                .map(each -> each.getClient().getProcess())
+                .filter(process -> !process.isEmpty() && !known.contains(process))
+                .collect(Collectors.toSet());
+        if (unknown.isEmpty()) {
+            return CompletableFuture.completedFuture(join(instances, List.of(), answers, readable));
+        }
+        return finder.ofProcesses(service.namespace(), unknown)
+                .thenApplyAsync(
+                        others -> join(
+                                instances,
+                                InstanceFinder.sorted(others),
+                                answers.withSilent(others.silent()),
+                                readable),
+                        searches);
+    }
+
     private static Found join(
-            List<ObservedInstance> instances, Answers<ListenersAt> answers, Predicate<ConfigKey> readable) {
+            List<ObservedInstance> instances,
+            List<ObservedInstance> others,
+            Answers<ListenersAt> answers,
+            Predicate<ConfigKey> readable) {
         ListMultimap<ConfigKey, ListeningClient> candidates = ArrayListMultimap.create();
         answers.values().stream()
                 .flatMap(answer -> answer.getEntriesList().stream())
@@ -149,7 +180,7 @@ public final class ServiceListeners {
         Map<ConfigKey, List<ConfigListener>> byConfig = new TreeMap<>();
         for (ConfigKey key :
                 candidates.keySet().stream().filter(readable).sorted().toList()) {
-            List<ConfigListener> listeners = ofInstances(key, candidates.get(key), examined(instances));
+            List<ConfigListener> listeners = ofInstances(key, candidates.get(key), examined(instances), others);
             if (listeners.isEmpty()) {
                 continue;
             }
@@ -165,7 +196,10 @@ public final class ServiceListeners {
 
     /** If an instance has several listeners, the one with the worst state stands for it. */
     private static List<ConfigListener> ofInstances(
-            ConfigKey key, List<ListeningClient> candidates, List<ObservedInstance> instances) {
+            ConfigKey key,
+            List<ListeningClient> candidates,
+            List<ObservedInstance> instances,
+            List<ObservedInstance> others) {
         BinaryOperator<ConfigListener> worse = BinaryOperator.minBy(ListenerEncoder.PROBLEMS_FIRST);
         Map<ListenerIdentity, ConfigListener> listeners = candidates.stream()
                 .filter(ListeningClient.notReplacedIn(candidates.stream()))
@@ -173,7 +207,8 @@ public final class ServiceListeners {
                         each -> each.client().identity(key.namespace()),
                         each -> ListenerEncoder.listener(each).build(),
                         worse));
-        ListMultimap<ListenerIdentity, ObservedInstance> owned = InstanceFinder.join(listeners.keySet(), instances);
+        ListMultimap<ListenerIdentity, ObservedInstance> owned =
+                InstanceFinder.join(listeners.keySet(), instances, others);
         Map<String, ConfigListener> byAddress = new HashMap<>();
         listeners.forEach((identity, listener) -> {
             for (ObservedInstance instance : owned.get(identity)) {

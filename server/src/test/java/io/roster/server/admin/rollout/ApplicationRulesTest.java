@@ -267,6 +267,30 @@ class ApplicationRulesTest {
         assertThat(reached()).containsExactly("web");
     }
 
+    @ParameterizedTest
+    @CsvSource({"WORKS, PROMOTED", "HANGS_AT_START, ROLLED_BACK"})
+    void aHealthyNeighborDoesNotCompleteAStart(Reaction reaction, Outcome.Kind expected) {
+        site.hasNeighbors = true;
+        site.startupMs = 10_000;
+        start(STEPS);
+
+        site.launch(service("web", reaction), 1);
+
+        assertThat(site.end(expected)).doesNotContain("neighbor", ":70");
+    }
+
+    @Test
+    void aProcessThatIsChosenBeforeItRegistersIsNotJudgedByItsNeighborAfterwards() {
+        site.hasNeighbors = true;
+        site.startupMs = 5_000;
+        site.launch(WEB, 1);
+        start("100%:1m");
+
+        site.after(10_000, () -> site.areNeighborsHealthy = false);
+
+        assertThat(site.end(Outcome.Kind.PROMOTED)).startsWith("4 of 4");
+    }
+
     private static Kind service(String name, Reaction reaction) {
         return new Kind(name, Library.SDK, true, reaction, 3_000, Supervisor.NONE);
     }

@@ -8,8 +8,8 @@ import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.format.StoredMapper;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +26,8 @@ class InstanceOwnersTest {
                 .build();
 
         assertThat(new InstanceOwners(Set.of(listener))
-                        .group(Stream.of(instance))
+                        .match(List.of(instance), List.of())
+                        .owned()
                         .get(listener))
                 .containsExactly(instance);
     }
@@ -43,7 +44,8 @@ class InstanceOwnersTest {
                 .build();
 
         assertThat(new InstanceOwners(Set.of(listener))
-                        .group(Stream.of(instance))
+                        .match(List.of(instance), List.of())
+                        .owned()
                         .containsKey(listener))
                 .isEqualTo(isOwned);
     }

@@ -137,9 +137,13 @@ class QueryTest {
                 true,
                 false,
                 Delivery.unreported(1),
-                Stream.of(instances)
-                        .map(each -> new Instance(service, each, "orders", true, false))
-                        .toList()));
+                new Registrations(
+                        Stream.of(instances)
+                                .map(each -> new Instance(service, each, "orders", true, false))
+                                .toList(),
+                        true,
+                        "",
+                        List.of())));
         return client;
     }
 

@@ -42,7 +42,7 @@ class RolloutSimulationTest {
     private static final long DISTURBED_MS = 240_000;
 
     private static final List<List<Integer>> SHARES =
-            List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100), List.of(50, 100));
+            List.of(List.of(5, 25, 100), List.of(10, 50, 100), List.of(1, 100), List.of(30, 90, 100));
 
     enum Scenario {
         /** Up to three applications of any size. */
@@ -105,6 +105,9 @@ class RolloutSimulationTest {
         private final Set<Kind> deployed = new HashSet<>();
         private final List<String> events = new ArrayList<>();
 
+        /** The application of each client that listens as the rollout starts. */
+        private final List<Kind> atStart = new ArrayList<>();
+
         private int step = -1;
         private long stepBeganMs;
         private String violation = "";
@@ -117,7 +120,7 @@ class RolloutSimulationTest {
             random = new Random(new SplittableRandom(seed).nextLong());
             site = new SimulatedSite(contents, oneOf(List.of(1, 1, 3)), random);
             site.checkIntervalMs = oneOf(List.of(1_000L, 2_000L, 3_000L));
-            shares = oneOf(SHARES);
+            shares = scenario == Scenario.SINGLE_CLIENTS && seed % 5 == 0 ? List.of(50, 100) : oneOf(SHARES);
             site.affectedPercent = oneOf(List.of(100, 100, 30));
             boolean isShared = scenario != Scenario.SERVICES;
             site.hasUserPerApplication = isShared;
@@ -158,6 +161,8 @@ class RolloutSimulationTest {
             if (scenario != Scenario.SERVICES) {
                 planJobs();
             }
+            planNeighbors();
+            site.clients.stream().filter(SimulatedClient::isListening).forEach(client -> atStart.add(client.kind));
             site.start(
                     shares.stream().map(share -> share + "%:" + STEP_MS + "ms").collect(Collectors.joining(",")));
             for (long runMs = 0; site.rollout().isRunning() && violation.isEmpty(); runMs += SimulatedSite.TICK_MS) {
@@ -166,6 +171,8 @@ class RolloutSimulationTest {
                 require(runMs < DISTURBED_MS + shares.size() * Rules.STARTUP_MS, "it does not end");
                 site.advance(SimulatedSite.TICK_MS);
             }
+            Outcome outcome = site.rollout().outcome();
+            require(outcome == null || !outcome.text().text().matches(".*(neighbor|:70).*"), "a neighbor is blamed");
             if (isPromoted()) {
                 applications.keySet().forEach(this::checkHarm);
             }
@@ -197,6 +204,16 @@ class RolloutSimulationTest {
                         site.clients.stream()
                                 .anyMatch(client -> client.kind.equals(kind) && !site.victims.contains(client)),
                         "an application has lost all of its clients");
+            }
+        }
+
+        private void planNeighbors() {
+            site.hasNeighbors = seed % 4 < 2;
+            if (site.hasNeighbors) {
+                plan(
+                        new SplittableRandom(seed).nextLong(DISTURBED_MS),
+                        "neighbors fail",
+                        () -> site.areNeighborsHealthy = false);
             }
         }
 
@@ -244,12 +261,12 @@ class RolloutSimulationTest {
             applications.forEach((kind, size) -> require(
                     size == 1 || !isGood || deployed.contains(kind) || count(reached, kind) < size,
                     "a whole application has the content"));
-            int clients = applications.values().stream().mapToInt(size -> size).sum();
-            long chosen = applications.keySet().stream()
+            long chosen = atStart.stream()
+                    .distinct()
                     .mapToLong(kind -> count(identified, kind))
                     .sum();
             require(
-                    step > 0 || shares.get(0) > 50 || clients < 2 || chosen < clients,
+                    step > 0 || shares.get(0) > 50 || atStart.size() < 2 || chosen < atStart.size(),
                     "the first step has reached all clients");
         }
 

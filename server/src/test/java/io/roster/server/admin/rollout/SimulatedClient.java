@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
-import io.roster.server.admin.rollout.Observation.Instance;
+import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigClient;
@@ -10,7 +10,7 @@ import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
-import java.util.List;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -125,19 +125,34 @@ final class SimulatedClient {
         return new Delivery(revision, state, state == Delivery.State.REJECTED ? "port is no number" : "");
     }
 
-    Listener listener() {
-        Instance instance = new Instance(
-                new ServiceName(SimulatedSite.KEY.namespace(), ServiceName.DEFAULT_GROUP, kind.name()),
-                address + ":80",
-                client.app(),
-                isHealthy,
-                isDrained);
+    ObservedInstance instance() {
+        return instance(kind.name(), 80)
+                .setClientApp(client.app())
+                .setClientProcess(client.process())
+                .setHealthy(isHealthy)
+                .setDrained(isDrained)
+                .build();
+    }
+
+    /** An instance on its host, as a Nacos client without a name registers it. */
+    ObservedInstance.Builder instance(String service, int port) {
+        return ObservedInstance.newBuilder()
+                .setService(StoredMapper.name(
+                        new ServiceName(SimulatedSite.KEY.namespace(), ServiceName.DEFAULT_GROUP, service)))
+                .setIp(address)
+                .setPort(port)
+                .setApplication(service)
+                .setClientUser(client.user())
+                .setClientAddress(address);
+    }
+
+    Listener listener(InstanceOwners.Matches matches) {
         return new Listener(
                 identity(),
                 Objects.requireNonNull(session),
                 true,
                 isWithoutSecrets,
                 delivery(),
-                isRegistered ? List.of(instance) : List.of());
+                Registrations.of(identity(), matches));
     }
 }

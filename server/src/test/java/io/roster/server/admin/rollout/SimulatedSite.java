@@ -4,6 +4,7 @@ package io.roster.server.admin.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.admin.rollout.Observation.Ending;
 import io.roster.server.admin.rollout.SimulatedClient.Reaction;
 import io.roster.server.config.ConfigAttributes;
@@ -42,8 +43,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Servers and clients on a manual clock. The configuration state, its stored form, the version function and the
- * judgement are the real ones; connections and what the servers observe of them are simulated.
+ * Servers and clients on a manual clock. The configuration state, its stored form, the version function, the
+ * matching of instances and the judgement are the real ones; connections and what the servers observe of them
+ * are simulated.
  */
 final class SimulatedSite {
 
@@ -68,6 +70,10 @@ final class SimulatedSite {
     /** Whether a chosen process has ended without a connection, which counts as a crash. */
     boolean hasLostGoodbye;
 
+    /** Whether each SDK process of a service shares its host with a Nacos application that does not listen. */
+    boolean hasNeighbors;
+
+    boolean areNeighborsHealthy = true;
     boolean hasSealedValues;
     boolean hasUserPerApplication;
     boolean needsRestart;
@@ -387,11 +393,14 @@ final class SimulatedSite {
     }
 
     private Observation observe() {
+        InstanceOwners.Matches matches = new InstanceOwners(
+                        clients.stream().map(SimulatedClient::identity).collect(Collectors.toSet()))
+                .match(instances(), List.of());
         return new Observation(
                 Set.of(KEY.namespace()),
                 clients.stream()
                         .filter(client -> client.isListening() && isReachable(members.get(client.member)))
-                        .map(SimulatedClient::listener)
+                        .map(client -> client.listener(matches))
                         .toList(),
                 members.stream()
                         .filter(this::isReachable)
@@ -401,6 +410,21 @@ final class SimulatedSite {
                         .toList(),
                 names(member -> !isReachable(member)),
                 names(this::isUnsettled));
+    }
+
+    private List<ObservedInstance> instances() {
+        List<ObservedInstance> instances = new ArrayList<>();
+        for (SimulatedClient client : clients) {
+            if (hasNeighbors && client.isSdk() && client.kind.registers()) {
+                instances.add(client.instance("neighbor", 70)
+                        .setHealthy(areNeighborsHealthy)
+                        .build());
+            }
+            if (client.isRegistered) {
+                instances.add(client.instance());
+            }
+        }
+        return instances;
     }
 
     private boolean isUnsettled(Member member) {
