@@ -48,7 +48,6 @@ import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.BindFailedException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.ratis.RatisLog;
@@ -105,7 +104,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final SharedFailures failures;
     private final Dismissal dismissal;
     private volatile boolean isLeaving;
-    private volatile boolean hasOlderMember;
 
     /** Whether this server has the persistent instances, and knows which of them fail their checks. */
     private volatile boolean hasFailures;
@@ -286,24 +284,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         } catch (IOException unconfirmed) {
             log.debug("the first reads may be stale: {}", unconfirmed.getMessage());
         }
-        noteVersion();
-    }
-
-    /**
-     * Updates {@link #hasOlderMember}. Without an open log there is no cluster version, and only a member that has
-     * reported the previous release counts. Otherwise a member that restarts without a quorum would reject the clients
-     * that it had before.
-     */
-    private void noteVersion() {
-        int version = base.logView().clusterVersion();
-        hasOlderMember = version == 0
-                ? logMembers.others().stream().anyMatch(port::wasOlder)
-                : version < FormatVersions.KNOWN.newest();
-    }
-
-    @Override
-    public boolean hasOlderMember() {
-        return hasOlderMember;
     }
 
     private void awaitCopies() {
@@ -332,7 +312,6 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
         base.every(BALANCE_MS, () -> {
-            noteVersion();
             if (!hasFailures && hasData()) {
                 var unused =
                         failures.fetchLate(base.node().activeChecks().isOn()).thenRun(() -> hasFailures = true);

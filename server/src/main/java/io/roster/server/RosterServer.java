@@ -49,7 +49,7 @@ public final class RosterServer implements AutoCloseable {
 
     private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock) throws IOException {
         try {
-            ServerBase base = ServerBase.open(config, resources, this::logPeers, this::hasOlderMember, clock);
+            ServerBase base = ServerBase.open(config, resources, this::logPeers, clock);
             node = base.node();
             MemberSource members = config.cluster().members();
             group = members == null ? ServerGroup.ALONE : ClusterGroup.open(base, members);
@@ -87,11 +87,6 @@ public final class RosterServer implements AutoCloseable {
      */
     private LogPeers logPeers() {
         return group.log();
-    }
-
-    /** Whether a member runs an older release. The registry asks lazily, because it is built before the group. */
-    private boolean hasOlderMember() {
-        return group.hasOlderMember();
     }
 
     private ServerState state() {

@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +62,7 @@ record ServerBase(
      * @param peers the servers that share the Raft log; asked only when the log is opened
      */
     static ServerBase open(
-            ServerConfig config,
-            Resources resources,
-            Supplier<LogPeers> peers,
-            BooleanSupplier hasOlderMember,
-            UnaryOperator<EventLoop> clock)
+            ServerConfig config, Resources resources, Supplier<LogPeers> peers, UnaryOperator<EventLoop> clock)
             throws IOException {
         DataDirectory.check(config.dataDirectory());
         Path keyPath = config.secretKeys();
@@ -80,8 +75,7 @@ record ServerBase(
                 resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
         StreamLimits streams = config.streamLimits();
         List<EventLoop> timed = loops.all().stream().map(clock).toList();
-        RegistryNode node =
-                resources.add(new RegistryNode(timed, config.node(hasOlderMember), newEpoch(), streams::rejectedCount));
+        RegistryNode node = resources.add(new RegistryNode(timed, config.node(), newEpoch(), streams::rejectedCount));
         node.startupGrace().awaitRetries(streams::expectsRetries);
         DurableStore durable = config.isDurable() ? newStore(config, node, peers, workers) : null;
         AccountStore accounts = durable == null ? AccountStore.NONE : durable;

@@ -66,11 +66,6 @@ interface ServerGroup {
         return false;
     }
 
-    /** Whether a member may run the previous release. Cheap enough for each registration. */
-    default boolean hasOlderMember() {
-        return false;
-    }
-
     default boolean knowsAllInstances() {
         return true;
     }

@@ -67,7 +67,9 @@ class AuthenticationFleetIT {
 
     @Test
     void aClusterGoesFromOpenToSecured() throws Exception {
-        Path previous = ProgramHome.PROGRAMS.resolve("released-servers/0.5.jar").toAbsolutePath();
+        Path previous = ProgramHome.PROGRAMS
+                .resolve("released-servers/" + ServerProgram.PREVIOUS_RELEASE + ".jar")
+                .toAbsolutePath();
         TestTools.assumeFile(previous);
         try (ClusterProcesses cluster = new ClusterProcesses(
                 Members.SIZE,
@@ -78,7 +80,7 @@ class AuthenticationFleetIT {
             use(cluster.ports());
             List<Application> withoutPassword =
                     start(List.of("1.1.4", "1.4.1", "2.2.0", "2.5.1"), "without a password");
-            List<Application> withOldToken = startWithPassword("with the token of 0.5");
+            startWithPassword("with a token of the previous release");
             judge("open");
 
             restartOneByOne(cluster);
@@ -88,14 +90,11 @@ class AuthenticationFleetIT {
             writeUsers(ANONYMOUS);
             restartOneByOne(cluster, "--users=" + users);
             judge("anonymous grants");
-            awaitPlaceholderFlags(false, true);
+            awaitPlaceholderFlags(false);
 
             startWithPassword("redeployed");
             withoutPassword.forEach(this::stop);
-            judge("only the tokens of 0.5 are left");
-            awaitPlaceholderFlags(true);
 
-            withOldToken.forEach(this::stop);
             judge("passwords");
             awaitPlaceholderFlags();
 

@@ -61,7 +61,6 @@ final class Fleet {
     /** Gets how long each expectation took, and what it waited for last. */
     private final PrintStream steps;
 
-    private boolean hasFailingInstances;
     private long content;
 
     private record Application(
@@ -89,7 +88,7 @@ final class Fleet {
                         "{service: {name: '%s'}, instance: {ip: '%s', port: %d}, weight: 3}"
                                 .formatted(Provider.SERVICE, heavy.ip, heavy.port));
         drain(drained);
-        addResident("failing", ClientKind.SDK, 2, FAILING_CHECK);
+        addFailingInstances();
     }
 
     private void drain(Provider provider) {
@@ -97,12 +96,8 @@ final class Fleet {
         members.api(0).call("Drains/Drain", "{selector: {ip: '%s'}, timeoutMs: 1}".formatted(provider.ip));
     }
 
-    /** Members of release 0.5 forget these failures, so they are added after the upgrade. */
-    void addFailingInstances() throws Exception {
-        if (hasFailingInstances) {
-            return;
-        }
-        hasFailingInstances = true;
+    private void addFailingInstances() throws Exception {
+        addResident("failing", ClientKind.SDK, 2, FAILING_CHECK);
         addResident("failing", ClientKind.NACOS_1, 0, FAILING_CHECK);
         addResident("failing", ClientKind.NACOS_2, 0, FAILING_CHECK);
         addResident("failing", ClientKind.EUREKA, 1, FAILING_CHECK);

@@ -62,7 +62,9 @@ class FleetIT {
     @Test
     @Order(1)
     void rollingUpgrade() throws Exception {
-        Path previous = ProgramHome.PROGRAMS.resolve("released-servers/0.5.jar").toAbsolutePath();
+        Path previous = ProgramHome.PROGRAMS
+                .resolve("released-servers/" + ServerProgram.PREVIOUS_RELEASE + ".jar")
+                .toAbsolutePath();
         TestTools.assumeFile(previous);
         restartOneByOne(startedWith(previous));
     }
@@ -290,9 +292,7 @@ class FleetIT {
     }
 
     private Fleet fleet() throws Exception {
-        Fleet fleet = startedWith(ServerProgram.JAR);
-        fleet.addFailingInstances();
-        return fleet;
+        return startedWith(ServerProgram.JAR);
     }
 
     private Fleet startedWith(Path jar) throws Exception {

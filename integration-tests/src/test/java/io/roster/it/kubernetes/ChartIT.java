@@ -98,7 +98,7 @@ class ChartIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FIXED_MEMBERS", "RELEASED"})
+    @EnumSource(names = {"FIXED_MEMBERS", "WITHOUT_NAME_OVERRIDES"})
     void anUpgradeKeepsTheNamesThatIgnoredTheOverrides(ChartVersion old) throws Exception {
         new NamingScenario(Release.in(plane, "baseline")).upgradeFrom(old);
     }
@@ -112,7 +112,7 @@ class ChartIT {
     @Test
     void anUpgradeAddsTheTlsProtocolsAndTheStartupProbe() throws Exception {
         Release release = Release.in(plane, "restricted");
-        release.apply(ChartVersion.RELEASED, "").succeeded();
+        release.apply(ChartVersion.WITHOUT_NAME_OVERRIDES, "").succeeded();
 
         assertThat(release.apply(ChartVersion.CURRENT, "").succeeded()).doesNotContain("WARNING: ");
 

@@ -14,10 +14,10 @@ enum ChartVersion {
     FIXED_MEMBERS("0.3.0", "released/0.3/chart"),
     /** It lacks the values for scheduling and for the pods' settings. */
     WITHOUT_POD_SETTINGS("0.4.0", "released/0.4/chart"),
-    RELEASED("1.0.0", "released/" + ChartVersion.PREVIOUS_RELEASE + "/chart"),
+    /** It ignores the name overrides, and has no startup probe. */
+    WITHOUT_NAME_OVERRIDES("0.5.0", "released/0.5/chart"),
+    RELEASED("1.0.0", "released/" + ServerProgram.PREVIOUS_RELEASE + "/chart"),
     CURRENT("2.0.0", "../server/release/chart");
-
-    private static final String PREVIOUS_RELEASE = "0.5";
 
     private final String version;
     private final String directory;
@@ -30,7 +30,7 @@ enum ChartVersion {
     /** The server's jar in an image such as {@code roster:1.0.0}. No test runs the pods of older charts. */
     static String jarOf(String image) {
         return image.endsWith(':' + RELEASED.version)
-                ? Tool.built("released-servers/" + PREVIOUS_RELEASE + ".jar")
+                ? Tool.built("released-servers/" + ServerProgram.PREVIOUS_RELEASE + ".jar")
                 : ServerProgram.JAR.toString();
     }
 

@@ -11,29 +11,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Eureka instances while the members of a cluster of 0.5 are replaced one by one. */
+/** Eureka instances through an upgrade. */
 @Tag("upgrade")
 class EurekaUpgradeIT {
 
     private static final String HEARTBEAT = "PUT /eureka/apps/BILL/%s?lastDirtyTimestamp=1000";
 
     @Test
-    void bothReleasesServeEachOthersInstancesAndACanaryEndsUpApartWithItsDrain(@TempDir Path folder) throws Exception {
+    void bothReleasesServeEachOthersInstances(@TempDir Path folder) throws Exception {
         try (UpgradedServers servers = new UpgradedServers(folder, "--eureka-namespace=public", "--startup-grace=0")) {
-            servers.start(ReleasedState.of("0.5"), 2);
-            servers.client(0).require(registration("stable", "bill", 1));
-            servers.client(1).require(registration("canary", "bill-canary", 2));
-            String drain = """
-                    roster.v1.Operator/Drain {"service":{"name":"bill"},"instance":{"ip":"127.0.0.9","port":2}}""";
-            await().atMost(Timeouts.PROCESS)
-                    .until(() -> servers.client(1).call(drain).isSuccess());
+            servers.start(ReleasedState.newest(), 2);
+            registerWithADrainedCanary(servers.client(0), servers.client(1));
 
             servers.upgrade(0);
             awaitList(servers.client(0), "/apps/BILL", "canary OUT_OF_SERVICE host-2", "stable UP host-1");
-            servers.client(0).require(HEARTBEAT.formatted("stable"));
-            assertThat(servers.client(0).call(HEARTBEAT.formatted("canary")).isSuccess())
-                    .isFalse();
-            servers.client(0).require(registration("canary", "bill-canary", 2));
+            servers.client(0).require(HEARTBEAT.formatted("canary"));
             servers.client(0).require(registration("new", "bill", 3));
             servers.client(0).require("PUT /eureka/apps/BILL/new/status?value=DOWN");
             awaitList(servers.client(1), "/instances/new", "new DOWN host-3");
@@ -41,30 +33,34 @@ class EurekaUpgradeIT {
             servers.client(1).require("DELETE /eureka/apps/BILL/new/status?value=UP");
             awaitList(servers.client(0), "/vips/bill", "new UP host-3", "stable UP host-1");
 
-            returnsToItsDrainAfterRegisteringWithTheOldMember(servers.client(0), servers.client(1));
-
             servers.upgrade(1);
             awaitList(servers.client(1), "/apps", "canary OUT_OF_SERVICE host-2", "new UP host-3", "stable UP host-1");
             awaitList(servers.client(1), "/vips/bill", "new UP host-3", "stable UP host-1");
         }
     }
 
-    private static void returnsToItsDrainAfterRegisteringWithTheOldMember(TextClient upgraded, TextClient old)
-            throws Exception {
-        String first = registration("first", "bill", 4);
-        upgraded.require(first);
-        upgraded.require(registration("twin", "bill", 4).replace("host-4", "twin"));
-        String drain = """
-        roster.v1.Operator/Drain {"service":{"name":"bill"},"instance":{"ip":"host-4","port":4}}""";
-        await().atMost(Timeouts.PROCESS).until(() -> upgraded.call(drain).isSuccess());
+    @Test
+    void aCanaryThatWasSavedWithoutItsVipAddressRegistersAgainAndKeepsItsDrain(@TempDir Path folder) throws Exception {
+        try (UpgradedServers servers = new UpgradedServers(folder, "--eureka-namespace=public", "--startup-grace=0")) {
+            servers.start(ReleasedState.of("0.5"), 1);
+            registerWithADrainedCanary(servers.client(0), servers.client(0));
 
-        old.require(first);
-        await().atMost(Timeouts.EVENT)
-                .until(() -> !upgraded.call(HEARTBEAT.formatted("first")).isSuccess());
-        upgraded.require(first);
-        awaitList(upgraded, "/instances/first", "first OUT_OF_SERVICE host-4");
-        upgraded.require("DELETE /eureka/apps/BILL/first");
-        upgraded.require("DELETE /eureka/apps/BILL/twin");
+            servers.upgrade(0);
+            TextClient server = servers.client(0);
+            server.require(HEARTBEAT.formatted("stable"));
+            assertThat(server.call(HEARTBEAT.formatted("canary")).status()).isEqualTo("404");
+            server.require(registration("canary", "bill-canary", 2));
+
+            awaitList(server, "/vips/bill", "stable UP host-1");
+            awaitList(server, "/vips/bill-canary", "canary OUT_OF_SERVICE host-2");
+        }
+    }
+
+    private static void registerWithADrainedCanary(TextClient ofStable, TextClient ofCanary) throws Exception {
+        ofStable.require(registration("stable", "bill", 1));
+        ofCanary.require(registration("canary", "bill-canary", 2));
+        String drain = "roster.v1.Operator/Drain {service:{name:'bill'},instance:{ip:'127.0.0.9',port:2}}";
+        await().atMost(Timeouts.PROCESS).until(() -> ofCanary.call(drain).isSuccess());
     }
 
     private static String registration(String id, String vip, int port) {

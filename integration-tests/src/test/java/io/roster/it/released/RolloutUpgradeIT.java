@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rollouts to two applications begin with the servers and the SDK of 0.5. The servers are replaced one by one. */
+/** Rollouts to two applications begin with the servers and the SDK of 0.6. The servers are replaced one by one. */
 @Tag("upgrade")
 class RolloutUpgradeIT {
 
-    private static final ReleasedState RELEASE = ReleasedState.of("0.5");
+    private static final ReleasedState RELEASE = ReleasedState.of("0.6");
 
     /** The two configurations of a {@link ListeningProgram}. */
     private static final String PROMOTED = "app";
@@ -79,10 +79,9 @@ class RolloutUpgradeIT {
         call("ResumeRollout", PROMOTED);
         awaitStatus(PROMOTED, status -> status.path("percent").asInt() == 100);
         call("PauseRollout", PROMOTED);
-        checkThatOnlyTheNewOptionsAreRejected();
+        checkThatTheOptionsOfThePreviousReleaseWork();
         servers.upgrade(1);
         servers.upgrade(2);
-        await().atMost(Timeouts.EVENT).until(this::supportsApplications);
         call("ResumeRollout", PROMOTED);
 
         JsonNode promoted =
@@ -91,7 +90,6 @@ class RolloutUpgradeIT {
         assertThat(promoted.path("reason").asText()).contains("4 of 4 clients stayed healthy");
         assertThat(call("GetRollout", ROLLED_BACK).path("chosen")).isEqualTo(chosen);
 
-        // Release 0.5 would tolerate this failed start.
         Client starting = startClient("web");
         starting.awaitContent(ROLLED_BACK, "new");
         starting.program().close();
@@ -104,17 +102,19 @@ class RolloutUpgradeIT {
         clients.forEach(each -> each.awaitContent(ROLLED_BACK, "old"));
     }
 
-    private void checkThatOnlyTheNewOptionsAreRejected() throws Exception {
-        assertThat(supportsApplications()).isFalse();
-        for (String request : List.of(
-                "StartRollout {publish:{key:{dataId:'other'},content:'new'},requireStart:true}",
-                "StartRollout {publish:{key:{dataId:'other'},content:'new'},exclusions:[{app:'web'}]}",
-                "ExcludeFromRollout {key:{dataId:'app'},exclusion:{app:'web'}}")) {
-            assertThat(servers.client(0).call("roster.v1.Config/" + request).toString())
-                    .as(request)
-                    .contains("FAILED_PRECONDITION");
-        }
-        startRollout("other", "100%:1h");
+    private void checkThatTheOptionsOfThePreviousReleaseWork() throws Exception {
+        assertThat(supportsApplications()).isTrue();
+        servers.client(0)
+                .require("roster.v1.Config/StartRollout {publish:{key:{dataId:'other'},content:'new'},"
+                        + "requireStart:true,exclusions:[{app:'web'}]}");
+        servers.client(0)
+                .require("roster.v1.Config/ExcludeFromRollout {key:{dataId:'other'},exclusion:{app:'report'}}");
+
+        await().atMost(Timeouts.EVENT).untilAsserted(() -> {
+            JsonNode atOldMember = servers.client(2).require("roster.v1.Config/GetRollout {key:{dataId:'other'}}");
+            assertThat(atOldMember.path("requireStart").asBoolean()).isTrue();
+            assertThat(atOldMember.path("exclusions").findValuesAsText("app")).containsExactly("web", "report");
+        });
     }
 
     private boolean supportsApplications() throws Exception {

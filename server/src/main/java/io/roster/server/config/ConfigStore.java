@@ -36,11 +36,6 @@ public interface ConfigStore {
     /** Throws UNAVAILABLE while this server cannot know which configurations exist. */
     default void checkPresent() {}
 
-    /** Whether commands may use only the fields that the previous release knows. */
-    default boolean hasOlderMember() {
-        return false;
-    }
-
     /** Whether there had never been a configuration when this server started, as after the loss of its disk. */
     default boolean hasStartedEmpty() {
         return false;

@@ -6,7 +6,6 @@ import com.google.common.hash.Hashing;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberSource;
-import io.roster.server.core.model.Limits;
 import io.roster.server.security.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -102,8 +101,8 @@ public final class ClusterSetup {
                 equal.put(setting.key(), values.text(setting));
             }
         }
-        // Members of release 0.5 compare it with their own default, which applies here too while they run.
-        equal.replace(Setting.MAX_METADATA_LENGTH.key(), "", String.valueOf(Limits.FORMER_METADATA_LENGTH));
+        // Release 0.6 sends this value for an unset limit, and warns of a member that sends another one.
+        equal.replace(Setting.MAX_METADATA_LENGTH.key(), "", "1024");
         equal.put(Setting.PROMETHEUS_URL.key(), values.text(Setting.PROMETHEUS_URL));
         Path users = server.users();
         try {

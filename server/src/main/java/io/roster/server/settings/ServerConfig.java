@@ -24,7 +24,6 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a server: one value for each {@link Setting}, all checked by the constructor. Immutable. */
@@ -62,7 +61,7 @@ public final class ServerConfig {
                 values.count(Setting.MAX_GROUP_LENGTH),
                 values.count(Setting.MAX_NAME_LENGTH),
                 values.count(Setting.MAX_CLUSTER_LENGTH),
-                Limits.fixed(values.countOr(Setting.MAX_METADATA_LENGTH, Limits.DEFAULT.metadataLength())),
+                values.countOr(Setting.MAX_METADATA_LENGTH, Limits.DEFAULT.metadataLength()),
                 values.count(Setting.INSTANCES_PER_CLIENT),
                 values.count(Setting.SUBSCRIPTIONS_PER_CLIENT),
                 values.count(Setting.MAX_SERVICES),
@@ -325,19 +324,8 @@ public final class ServerConfig {
 
     /** The settings of the registry itself. */
     public NodeSettings node() {
-        return nodeWith(limits);
-    }
-
-    /** The same for a running server. It accepts no instance that would be lost when its client moves to an older member. */
-    public NodeSettings node(BooleanSupplier hasOlderMember) {
-        int besideOlder = values.countOr(Setting.MAX_METADATA_LENGTH, Limits.FORMER_METADATA_LENGTH);
-        return nodeWith(
-                limits.withMetadataLimit(() -> hasOlderMember.getAsBoolean() ? besideOlder : limits.metadataLength()));
-    }
-
-    private NodeSettings nodeWith(Limits inForce) {
         return new NodeSettings(
-                inForce,
+                limits,
                 values.count(Setting.MAX_CLIENTS),
                 principalQuota(),
                 values.millis(Setting.STARTUP_GRACE),

@@ -247,7 +247,7 @@ public enum Setting {
             "",
             ValueType.LENGTH,
             "Maximum length of an instance's metadata, all keys and values together. If it is not set, the limit"
-                    + " is 16384, or 1024 until all members of the cluster run release 0.6."),
+                    + " is 16384."),
     INSTANCES_PER_CLIENT(
             Group.REGISTRY_LIMITS,
             "10000",

@@ -30,7 +30,7 @@ class SubscriptionTest {
                     128,
                     512,
                     64,
-                    Limits.fixed(1_024),
+                    1_024,
                     100,
                     2,
                     100,

@@ -96,9 +96,6 @@ public final class ProblemReports {
         }
         Set<ServiceName> services = new TreeSet<>(fanouts.unavailableServices());
         others.byServer().forEach((member, summary) -> {
-            if (!summary.hasProblemReport()) {
-                report.addOlderMembers(member);
-            }
             ProblemReport other = summary.getProblemReport();
             report.addAllProblems(other.getProblemsList())
                     .setMoreServices(report.getMoreServices() || other.getMoreServices());

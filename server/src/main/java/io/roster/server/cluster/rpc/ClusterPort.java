@@ -116,11 +116,6 @@ public final class ClusterPort {
         return known;
     }
 
-    /** Whether a member ran an earlier release when it last responded. */
-    public boolean wasOlder(String member) {
-        return releases.wasOlder(member);
-    }
-
     /** See {@link ReleaseCheck#checkStart}. It uses what the members have answered until now. */
     public void checkReleases(int size) throws IOException {
         releases.checkStart(size);

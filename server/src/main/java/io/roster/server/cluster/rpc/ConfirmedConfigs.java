@@ -48,9 +48,4 @@ public record ConfirmedConfigs(ConfigStore next, ConfigClients members) implemen
     public boolean hasStartedEmpty() {
         return next.hasStartedEmpty();
     }
-
-    @Override
-    public boolean hasOlderMember() {
-        return next.hasOlderMember();
-    }
 }

@@ -33,16 +33,8 @@ final class ReleaseCheck implements ServerInterceptor {
     /** What the running members have reported last. */
     private final Map<String, Integer> versions = new ConcurrentSkipListMap<>();
 
-    /** The same, including the members that are down. */
-    private final Map<String, Integer> lastVersions = new ConcurrentSkipListMap<>();
-
     void onVersion(String member, int version) {
         versions.put(member, version);
-        lastVersions.put(member, version);
-    }
-
-    boolean wasOlder(String member) {
-        return lastVersions.getOrDefault(member, Integer.MAX_VALUE) < FormatVersions.KNOWN.newest();
     }
 
     /** A member that is down may return with another release. A slow one stays what it was. */

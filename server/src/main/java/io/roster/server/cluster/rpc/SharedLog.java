@@ -9,7 +9,6 @@ import io.roster.server.config.ReadIndex;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.text.ErrorText;
@@ -131,7 +130,7 @@ public final class SharedLog implements AutoCloseable {
         });
     }
 
-    /** A member that has lost its data may await a restore. One of release 0.5 would not give up an unused log. */
+    /** A member that has lost its data may await a restore. */
     private boolean isFirstMeeting(DurableStore store, Map<String, LogStatus> others) {
         long serving = membership.view().members().stream()
                 .filter(each -> each.info().phase() == MemberInfo.Phase.SERVING)
@@ -141,8 +140,7 @@ public final class SharedLog implements AutoCloseable {
                 && !store.hasLostData()
                 && !store.hasFailed()
                 && serving > others.size()
-                && others.values().stream()
-                        .allMatch(each -> each.getVersion() > FormatVersions.OLDEST_MEMBER && !each.getHadData());
+                && others.values().stream().noneMatch(LogStatus::getHadData);
     }
 
     /**

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The main {@link EurekaFields} as metadata, for consumers of other protocols and for servers of version 4. Any client can
- * write these keys, so they are read only from such a server, and from the replicas of another site. Stateless.
+ * The main {@link EurekaFields} as metadata, for consumers of other protocols. Any client can write these keys, so
+ * they are read only from a saved state of version 4, and from the replicas of another site. Stateless.
  */
 public final class EurekaMetadata {
 

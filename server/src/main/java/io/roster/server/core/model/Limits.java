@@ -6,20 +6,18 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
 /**
  * The limits of the registry, and the checks of names and values that all protocols share. Each check throws a
- * {@link RegistryException} with INVALID_ARGUMENT that names the field, its value and what was expected. Immutable but for
- * the metadata limit, which can follow the cluster version;
+ * {@link RegistryException} with INVALID_ARGUMENT that names the field, its value and what was expected. Immutable;
  * thread: any.
  *
  * @param namespaceLength longest namespace, characters
  * @param groupLength longest group
  * @param nameLength longest service name
  * @param clusterLength longest cluster name
- * @param metadataLimit longest metadata of an instance, all keys and values together
+ * @param metadataLength longest metadata of an instance, all keys and values together
  * @param instancesPerClient how many instances one client may register
  * @param subscriptionsPerClient how many subscriptions one stream may have
  * @param services how many services the server holds, including those that only have subscribers
@@ -35,7 +33,7 @@ public record Limits(
         int groupLength,
         int nameLength,
         int clusterLength,
-        IntSupplier metadataLimit,
+        int metadataLength,
         int instancesPerClient,
         int subscriptionsPerClient,
         int services,
@@ -46,15 +44,12 @@ public record Limits(
         HeartbeatLimits heartbeats,
         CheckedNetworks checked) {
 
-    /** The default of release 0.5, and of Nacos. */
-    public static final int FORMER_METADATA_LENGTH = 1_024;
-
     public static final Limits DEFAULT = new Limits(
             64,
             128,
             512,
             64,
-            fixed(16_384),
+            16_384,
             10_000,
             10_000,
             1_000_000,
@@ -65,42 +60,6 @@ public record Limits(
             HeartbeatLimits.DEFAULT,
             CheckedNetworks.REMOTE);
 
-    private record Fixed(int value) implements IntSupplier {
-        @Override
-        public int getAsInt() {
-            return value;
-        }
-    }
-
-    /** A limit that never changes. */
-    public static IntSupplier fixed(int value) {
-        return new Fixed(value);
-    }
-
-    /** The metadata limit that is in force now. */
-    public int metadataLength() {
-        return metadataLimit.getAsInt();
-    }
-
-    /** These limits with another one for metadata. */
-    public Limits withMetadataLimit(IntSupplier limit) {
-        return new Limits(
-                namespaceLength,
-                groupLength,
-                nameLength,
-                clusterLength,
-                limit,
-                instancesPerClient,
-                subscriptionsPerClient,
-                services,
-                instances,
-                overrides,
-                memory,
-                selfPreservation,
-                heartbeats,
-                checked);
-    }
-
     /** These limits with one maximum length for all texts. Saved data needs it: other limits may have accepted it. */
     public Limits withLengths(int length) {
         return new Limits(
@@ -108,7 +67,7 @@ public record Limits(
                 length,
                 length,
                 length,
-                fixed(length),
+                length,
                 instancesPerClient,
                 subscriptionsPerClient,
                 services,

@@ -84,8 +84,6 @@ public final class SelectedClients {
         for (MovableClient each : CutOverRun.clientsHere(runner.get().shared())) {
             List<Place> places = CutOverRun.places(each);
             Set<String> used = new TreeSet<>(each.getNamespacesList());
-            // Members of release 0.5 report only the registrations.
-            places.forEach(place -> used.add(place.service().namespace()));
             if (selection.includes(used)) {
                 all.add(new Selected(
                         new Remote(each.getId(), "", null, each.getVersion(), each.getCanBeSent()),

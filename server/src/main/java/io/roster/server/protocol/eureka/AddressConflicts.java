@@ -59,12 +59,6 @@ record AddressConflicts(Registry registry, EurekaRegistrations registrations) {
         });
     }
 
-    /** Whether a server of version 4 has registered an instance at another key than that of its drain or override. */
-    boolean isMisplaced(Registration claim) {
-        EurekaFields fields = EurekaRegistrations.fields(claim);
-        return fields.isPartial() && knownForm(claim.service(), claim.instance(), fields, List.of()) != Form.IP_ADDRESS;
-    }
-
     /** An instance on another machine cannot be reached at a loopback address. */
     private static Form formByItself(Exchange exchange, Instance usual, EurekaFields fields) {
         return isPlaceholder(usual.key().ip()) && !isPlaceholder(exchange.host()) && !isPlaceholder(fields.hostName())

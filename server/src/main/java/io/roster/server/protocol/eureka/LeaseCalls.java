@@ -69,7 +69,7 @@ record LeaseCalls(
                         .map(each -> registrations.renew(exchange, each))
                         .toList()),
                 renewed -> {
-                    if (needsRegistration(found) || conflicts.isMisplaced(found.get(0))) {
+                    if (needsRegistration(found)) {
                         throw registerAgain(id);
                     }
                     reconnects.redirectHeartbeat();
@@ -127,7 +127,7 @@ record LeaseCalls(
 
     /**
      * As in Eureka, an unknown status needs a new registration. So does an instance that is missing in one of its services,
-     * and one with several names of which a server of version 4 has not kept the VIP address.
+     * and one with several names that was restored from a saved state of version 4, which lacks the VIP address.
      */
     private static boolean needsRegistration(List<Registration> found) {
         EurekaFields fields = EurekaRegistrations.fields(found.get(0));

@@ -51,7 +51,7 @@ public final class EurekaMapper {
     /**
      * An instance with its fields.
      *
-     * @param stored null if there was no such message, as from a server of version 4
+     * @param stored null if there was no such message, as in a saved state of version 4
      */
     public static Instance restored(Instance instance, @Nullable StoredEureka stored) {
         if (stored == null) {

@@ -24,10 +24,10 @@ import java.util.function.ToIntFunction;
 public final class FormatVersions {
 
     /** The version of the previous release. Members of older ones are rejected, so a cluster can always apply it. */
-    public static final int OLDEST_MEMBER = 4;
+    public static final int OLDEST_MEMBER = 5;
 
     /** The version of this release, and of each field that it adds. Members tell each other's release by it. */
-    private static final int NEWEST = 5;
+    private static final int NEWEST = 6;
 
     private static final int FIRST = 1;
 
@@ -82,7 +82,10 @@ public final class FormatVersions {
                 && newerFields.containsKey(field.getMessageType());
     }
 
-    /** The newest version. */
+    /**
+     * The newest version. A feature must not compare the cluster version with it, because the next release raises it.
+     * It asks for the fixed version that brought its field: {@link #of(FieldDescriptor)}.
+     */
     public int newest() {
         return NEWEST;
     }

@@ -29,7 +29,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.Accounts;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -304,12 +303,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     @Override
     public boolean hasStartedEmpty() {
         return hasStartedEmpty || earlier.isLost();
-    }
-
-    @Override
-    public boolean hasOlderMember() {
-        int version = commands.view().clusterVersion();
-        return version != 0 && version < FormatVersions.KNOWN.newest();
     }
 
     /** Whether this server knows that it gets no changes from a leader. */

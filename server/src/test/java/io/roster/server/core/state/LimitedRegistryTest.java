@@ -28,7 +28,7 @@ class LimitedRegistryTest {
             128,
             512,
             64,
-            Limits.fixed(1_024),
+            1_024,
             2,
             10,
             3,

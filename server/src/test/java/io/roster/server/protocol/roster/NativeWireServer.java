@@ -59,7 +59,7 @@ final class NativeWireServer implements AutoCloseable {
             128,
             512,
             64,
-            Limits.fixed(1_000),
+            1_000,
             5,
             1_000,
             5_000,

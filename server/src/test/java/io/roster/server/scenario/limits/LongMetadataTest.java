@@ -8,14 +8,13 @@ import io.roster.proto.v1.Instance;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
-import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The default limit of metadata in a cluster without older members. */
+/** The default limit of metadata in a cluster. */
 @Tag("limits")
 class LongMetadataTest extends Sites {
     private static final Map<Setting, Object> SETTINGS = Map.of(Setting.LEAVE_GRACE, 0, Setting.WARM_START, true);
@@ -44,17 +43,6 @@ class LongMetadataTest extends Sites {
         restarted.register("orders", wide(3));
 
         assertThat(restarted.ports("orders")).containsExactly(1, 2, 3);
-    }
-
-    @Test
-    void onlyTheDefaultWaitsForOlderMembers() {
-        ServerConfig config = ServerConfig.defaults();
-        assertThat(config.node(() -> true).limits().metadataLength()).isEqualTo(1_024);
-        assertThat(config.with(Setting.MAX_METADATA_LENGTH, 16_384)
-                        .node(() -> true)
-                        .limits()
-                        .metadataLength())
-                .isEqualTo(16_384);
     }
 
     private static Instance.Builder wide(int port) {

@@ -182,7 +182,7 @@ class CommandMapperTest {
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
         assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("version 6 (expected: at most 5): a newer release of Roster wrote it");
+                .hasMessageContaining("version 7 (expected: at most 6): a newer release of Roster wrote it");
     }
 
     @Test
@@ -195,7 +195,7 @@ class CommandMapperTest {
                                 .build())
                 .build();
         assertIsOfANewerServer(
-                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(6));
+                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(7));
         assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
         StoredConfigCommand kind =
                 StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();

@@ -181,7 +181,7 @@ class WarmStartTest {
                 2,
                 2,
                 2,
-                Limits.fixed(2),
+                2,
                 1,
                 1,
                 1,

@@ -5,7 +5,6 @@ package io.roster.server.storage.raft.ratis;
 import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.outcome.Problem;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.LogPeers;
 import java.util.Collections;
 import java.util.List;
@@ -44,9 +43,7 @@ record ReplicaProblems(LogPeers peers, LogGroup group, LogHealth health, OtherCo
         if (status == null) {
             return voter.getAddress().equals(peers.self()) && group.isMember();
         }
-        boolean namesNoReplica = status.getVersion() == FormatVersions.OLDEST_MEMBER;
-        return status.getHasLog()
-                && (namesNoReplica || status.getReplica().equals(voter.getId().toString()));
+        return status.getHasLog() && status.getReplica().equals(voter.getId().toString());
     }
 
     private Stream<Problem> lostQuorum() {
