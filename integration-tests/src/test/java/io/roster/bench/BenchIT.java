@@ -79,10 +79,13 @@ class BenchIT {
     }
 
     @Test
-    void fewSamplesGiveNoP99() throws IOException, InterruptedException {
+    void onlyTheTableHidesTheP99OfFewSamples() throws IOException, InterruptedException {
         JsonNode server = runOne("fanout", "--rate=20").path("server");
 
-        assertThat(server.fieldNames()).toIterable().contains("P50", "LAST_P50").doesNotContain("P99", "LAST_P99");
+        assertThat(server.fieldNames())
+                .toIterable()
+                .contains("P50", "LAST_P50", "P99", "P999", "LAST_P99", "ANSWER_P99");
+        assertThat(output()).content().contains("latency p50").doesNotContain("p99");
     }
 
     @Test
@@ -238,11 +241,8 @@ class BenchIT {
         assertThat(rounds(series, "REFUSED")).as("rejected requests").allMatch(count -> count == 0);
         assertThat(rounds(series, "VIOLATIONS")).as("incorrect lists").allMatch(count -> count == 0);
         assertThat(rounds(series, "RATE")).as("rates").allMatch(rate -> rate > 0 && Double.isFinite(rate));
-        // A round with few samples has no p99.
         assertThat(Stream.of("P50", "P90", "P99", "P999", "MAX")
                         .filter(series::has)
-                        .filter(figure -> rounds(series, figure).size()
-                                == rounds(series, "P50").size())
                         .map(figure -> series.path(figure).path("max").asDouble()))
                 .as("percentiles")
                 .isSorted();

@@ -35,7 +35,7 @@ public final class PeerTable {
      */
     public void add(PeerWork work, List<Series> measured, Map<String, String> substitutes) {
         Map<String, Map<Figure, Spread>> spreads = new HashMap<>();
-        measured.forEach(series -> spreads.put(series.name(), series.spreads()));
+        measured.forEach(series -> spreads.put(series.name(), series.forTables().spreads()));
         for (PeerFigure row : work.figures()) {
             boolean isFirst = row.equals(work.figures().get(0));
             List<String> cells = new ArrayList<>();

@@ -28,7 +28,7 @@ public final class HtmlReport {
                 computed for each pair of rounds. The other server ran in alternating rounds on the same machine: the one
                 given by --vs or, for growth, the same server with half the load.</p>
                 """);
-        results.forEach(result -> append(page, result));
+        results.forEach(result -> append(page, result.forTables()));
         page.append("</body></html>\n");
         Files.writeString(file, page);
     }

@@ -89,15 +89,14 @@ public final class Measurement {
             figures.put(Figure.SENT_PER_OPERATION, (double) sent / operations);
             figures.put(Figure.RECEIVED_PER_OPERATION, (double) received / operations);
         }
-        var latency = stats.latency();
-        Round.putLatency(figures, latency);
+
         put(figures, Figure.SERVER_CPU, serverCpu / seconds);
         put(figures, Figure.CLIENT_CPU, clientCpu / seconds);
         put(figures, Figure.CLIENT_SHARE, 100 * clientCpu / (clientCpu + serverCpu));
         if (stats.refused() > 0) {
             figures.put(Figure.REFUSED, (double) stats.refused());
         }
-        return new Round(figures, latency);
+        return new Round(figures, stats.latency()).withPercentiles();
     }
 
     private static void put(Map<Figure, Double> figures, Figure figure, double value) {

@@ -25,4 +25,15 @@ public record Result(
     public Map<Figure, Spread> ratios() {
         return baseline == null ? Map.of() : server.over(baseline);
     }
+
+    /** This result without the percentiles that have too few samples. */
+    Result forTables() {
+        return new Result(
+                workload,
+                wire,
+                parameters,
+                server.forTables(),
+                baseline == null ? null : baseline.forTables(),
+                seconds);
+    }
 }

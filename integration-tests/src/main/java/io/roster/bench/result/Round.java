@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.result;
 
+import com.google.common.collect.Sets;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -13,8 +15,9 @@ import org.HdrHistogram.Histogram;
  *
  * @param figures only the figures that were measured
  * @param latency latencies in nanoseconds; may be empty
+ * @param sparse the percentiles that have too few samples to be shown in a table
  */
-public record Round(Map<Figure, Double> figures, Histogram latency) {
+public record Round(Map<Figure, Double> figures, Histogram latency, Set<Figure> sparse) {
 
     private static final double NS_PER_US = 1_000;
 
@@ -23,6 +26,11 @@ public record Round(Map<Figure, Double> figures, Histogram latency) {
 
     public Round {
         figures = Collections.unmodifiableMap(new EnumMap<>(figures));
+        sparse = Set.copyOf(sparse);
+    }
+
+    public Round(Map<Figure, Double> figures, Histogram latency) {
+        this(figures, latency, Set.of());
     }
 
     /** A copy of this round with one more figure. */
@@ -30,32 +38,37 @@ public record Round(Map<Figure, Double> figures, Histogram latency) {
         Map<Figure, Double> more = new EnumMap<>(Figure.class);
         more.putAll(figures);
         more.put(figure, value);
-        return new Round(more, latency);
+        return new Round(more, latency, sparse);
     }
 
-    /** A copy of this round with the p99 of some latencies, if there are enough of them. */
+    /** A copy of this round with the p99 of some latencies. */
     public Round withP99(Figure figure, AbstractHistogram samples) {
-        Map<Figure, Double> more = new EnumMap<>(Figure.class);
-        more.putAll(figures);
-        putTail(more, figure, samples, 99);
-        return new Round(more, latency);
+        return withTail(figure, samples, 99);
     }
 
-    private static void putTail(
-            Map<Figure, Double> figures, Figure figure, AbstractHistogram samples, double percentile) {
-        if (samples.getTotalCount() * (100 - percentile) / 100 >= TAIL_SAMPLES) {
-            figures.put(figure, samples.getValueAtPercentile(percentile) / NS_PER_US);
+    /** A copy of this round with the percentiles of its latencies. */
+    Round withPercentiles() {
+        if (latency.getTotalCount() == 0) {
+            return this;
         }
+        return with(Figure.P50, latency.getValueAtPercentile(50) / NS_PER_US)
+                .with(Figure.P90, latency.getValueAtPercentile(90) / NS_PER_US)
+                .withTail(Figure.P99, latency, 99)
+                .withTail(Figure.P999, latency, 99.9)
+                .with(Figure.MAX, latency.getMaxValue() / NS_PER_US);
     }
 
-    /** Adds the percentiles of the latencies to the figures. */
-    static void putLatency(Map<Figure, Double> figures, AbstractHistogram latency) {
-        if (latency.getTotalCount() > 0) {
-            figures.put(Figure.P50, latency.getValueAtPercentile(50) / NS_PER_US);
-            figures.put(Figure.P90, latency.getValueAtPercentile(90) / NS_PER_US);
-            putTail(figures, Figure.P99, latency, 99);
-            putTail(figures, Figure.P999, latency, 99.9);
-            figures.put(Figure.MAX, latency.getMaxValue() / NS_PER_US);
-        }
+    /** This round without its sparse percentiles. */
+    Round forTables() {
+        Map<Figure, Double> shown = new EnumMap<>(Figure.class);
+        shown.putAll(figures);
+        shown.keySet().removeAll(sparse);
+        return new Round(shown, latency);
+    }
+
+    private Round withTail(Figure figure, AbstractHistogram samples, double percentile) {
+        Round more = with(figure, samples.getValueAtPercentile(percentile) / NS_PER_US);
+        boolean isSparse = samples.getTotalCount() * (100 - percentile) / 100 < TAIL_SAMPLES;
+        return isSparse ? new Round(more.figures, latency, Sets.union(sparse, Set.of(figure))) : more;
     }
 }

@@ -25,6 +25,11 @@ public record Series(String name, List<Round> rounds) {
         return new Series(other, rounds);
     }
 
+    /** This series without the percentiles that have too few samples. */
+    public Series forTables() {
+        return new Series(name, rounds.stream().map(Round::forTables).toList());
+    }
+
     /** The median and range of each figure. */
     public Map<Figure, Spread> spreads() {
         Map<Figure, Spread> spreads = new EnumMap<>(Figure.class);

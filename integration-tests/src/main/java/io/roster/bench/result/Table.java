@@ -18,7 +18,8 @@ public final class Table {
     private Table() {}
 
     /** The lines without line terminators. */
-    public static List<String> of(Result result) {
+    public static List<String> of(Result measured) {
+        Result result = measured.forTables();
         List<String> lines = new ArrayList<>();
         Series baseline = result.baseline();
         lines.add("");
@@ -49,7 +50,7 @@ public final class Table {
     /** The most important figures of a round in one line, to show progress. */
     public static String summary(Round round) {
         return SUMMARY.stream()
-                .filter(round.figures()::containsKey)
+                .filter(round.forTables().figures()::containsKey)
                 .map(figure -> label(figure) + ' ' + number(round.figures().getOrDefault(figure, 0.0)))
                 .collect(Collectors.joining("; "));
     }
