@@ -82,7 +82,7 @@ public final class AnonymousClients {
 
     /**
      * After this time, a client with a placeholder token may have logged in. It grows with the age of this server,
-     * because the tokens that remain are those that Nacos or release 0.5 has issued for five hours.
+     * because the tokens that remain are those that were issued for five hours.
      */
     public long loginWaitMs() {
         return Longs.constrainToRange((nowMs.getAsLong() - startMs) / 4, MIN_LOGIN_WAIT_MS, MAX_LOGIN_WAIT_MS);

@@ -186,6 +186,18 @@ class ServerApiTest {
     }
 
     @Test
+    void thePlaceholderTokenOfThePythonClientLastsFiveHours() {
+        HttpServer.Answer answer = server.bare(
+                "POST",
+                "/nacos/v1/auth/users/login",
+                "username=a&password=b",
+                "User-Agent",
+                "Python/3.11 aiohttp/3.13.2");
+
+        assertThat(answer.json().get("tokenTtl").asInt()).isEqualTo(18_000);
+    }
+
+    @Test
     void theOnlyMemberIsThisServer() {
         assertThat(server.get("/v1/ns/operator/servers")
                         .json()

@@ -22,6 +22,12 @@ final class ConsoleCalls {
     /** Most clients log in again only when their token expires, and must do so soon after authentication is turned on. */
     private static final int PLACEHOLDER_TTL_SECONDS = 10;
 
+    /**
+     * The gRPC client for Python (3.2.0) logs in before a request once its token is about to expire. It always asks its
+     * first server, and waits for hours if that is frozen. So it gets the lifetime that Nacos gives.
+     */
+    private static final int PYTHON_PLACEHOLDER_TTL_SECONDS = 18_000;
+
     /** After this time another login attempt is allowed, whatever the number of failed ones. */
     private static final String RETRY_AFTER_SECONDS = "6";
 
@@ -52,7 +58,7 @@ final class ConsoleCalls {
         LoginService logins = access.logins();
         String user = exchange.parameters().text("username", "");
         if (logins == null) {
-            answer(exchange, new Token(Credentials.PLACEHOLDER, PLACEHOLDER_TTL_SECONDS, true, user));
+            answer(exchange, new Token(Credentials.PLACEHOLDER, placeholderTtlSeconds(exchange), true, user));
             return;
         }
         String password = exchange.parameters().values().getOrDefault("password", "");
@@ -64,6 +70,11 @@ final class ConsoleCalls {
                     long seconds = TimeUnit.MILLISECONDS.toSeconds(login.lifetimeMs());
                     answer(exchange, new Token(login.token(), seconds, login.isOperator(), user));
                 }));
+    }
+
+    private static int placeholderTtlSeconds(Exchange exchange) {
+        String agent = exchange.header("User-Agent");
+        return agent != null && agent.contains("aiohttp/") ? PYTHON_PLACEHOLDER_TTL_SECONDS : PLACEHOLDER_TTL_SECONDS;
     }
 
     private static void answer(Exchange exchange, Token token) {
