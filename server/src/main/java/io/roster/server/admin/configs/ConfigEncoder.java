@@ -10,6 +10,7 @@ import io.roster.proto.v1.GrayRule;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.format.AttributeFields;
 
 /** Converts configurations to messages. Stateless; thread: any. */
@@ -46,6 +47,21 @@ public final class ConfigEncoder {
             message.setMd5(content.md5Text()).setLength(content.length());
         }
         return message;
+    }
+
+    /** An anonymous client does not see who made a change or why, nor any attribute of what was deleted. */
+    public static Configuration shownTo(Caller caller, Configuration config) {
+        if (!caller.principal().isAnonymous()) {
+            return config;
+        }
+        return config.getRemoved()
+                ? Configuration.newBuilder()
+                        .setKey(config.getKey())
+                        .setRevision(config.getRevision())
+                        .setChangedAtMs(config.getChangedAtMs())
+                        .setRemoved(true)
+                        .build()
+                : config.toBuilder().clearAuthor().clearAddress().clearMessage().build();
     }
 
     public static GrayRule rule(io.roster.server.config.GrayRule rule) {

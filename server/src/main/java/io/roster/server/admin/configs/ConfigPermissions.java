@@ -69,6 +69,13 @@ public final class ConfigPermissions {
         }
     }
 
+    /** Rejects a read by an anonymous client, whatever its grants are. */
+    void requireCredentials(Caller caller, ConfigKey key, String action) {
+        if (caller.principal().isAnonymous()) {
+            authorize(access.caller(null, caller.from()), Role.READ, key, action);
+        }
+    }
+
     /** Checks that a caller has a role on some configurations of a namespace, before a long request is read. */
     public void authorizeSome(Caller caller, Role role, String namespace, String action) {
         access.authorizeSomeConfig(caller, role, namespace, action);

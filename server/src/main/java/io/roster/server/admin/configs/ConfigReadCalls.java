@@ -51,11 +51,14 @@ public record ConfigReadCalls(
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         permissions.authorize(caller, Role.READ, key, GET);
-        boolean isOfApplication = !request.getProcess().isEmpty()
-                && !request.getStable()
-                && request.getRevision() == 0
-                && request.getGray().isEmpty();
-        return isOfApplication
+        boolean choosesVersion = request.getStable()
+                || request.getRevision() != 0
+                || !request.getGray().isEmpty();
+        if (choosesVersion) {
+            permissions.requireCredentials(caller, key, GET);
+        }
+        CompletableFuture<Configuration> config = !choosesVersion
+                        && !request.getProcess().isEmpty()
                 ? beforeRead
                         .apply(
                                 key,
@@ -63,6 +66,7 @@ public record ConfigReadCalls(
                                         caller, request.getClientIp(), request.getProcess(), request.getLabelsMap()))
                         .thenCompose(decided -> read(request, key, caller))
                 : read(request, key, caller);
+        return config.thenApply(whole -> ConfigEncoder.shownTo(caller, whole));
     }
 
     private CompletableFuture<Configuration> read(GetConfigRequest request, ConfigKey key, Caller caller) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates the caller of each request and authorizes the request as a whole. What it may do with one service is
  * authorized by the API, when it has decoded the service. Thread: any.
  */
-record AuthFilter(AccessControl access) {
+record AuthFilter(AccessControl access, BrowserPolicy browsers) {
 
     /** Whether callers must authenticate. */
     boolean isOn() {
@@ -145,9 +145,13 @@ record AuthFilter(AccessControl access) {
 
     private @Nullable Principal withoutToken(Exchange exchange, Router.Route route) {
         Principal certified = ofCertificate(exchange);
-        return certified == null && isOfClient(exchange, route)
-                ? access.anonymous().admit(route.api().token(exchange), exchange.from())
-                : certified;
+        if (certified != null
+                || !isOfClient(exchange, route)
+                || !access.anonymous().haveGrants()) {
+            return certified;
+        }
+        browsers.checkHost(exchange);
+        return access.anonymous().admit(route.api().token(exchange), exchange.from());
     }
 
     /** The console calls client routes too, and must ask for a login. */

@@ -29,19 +29,20 @@ final class BrowserPolicy {
 
     private final CorsOrigins origins;
 
-    /** The address that the port is bound to if only this machine may name it, else null. */
+    /** The address that the port is bound to if that is a loopback address, else null. */
     private final @Nullable String onlyHost;
+
+    private final boolean isAuthenticated;
 
     /**
      * @param bound the address that the port is bound to
-     * @param isAuthenticated whether callers must authenticate. If not, a port on a loopback address accepts only the
-     *     host names of this machine. Another name would belong to an attacker who has changed its address to that of
-     *     this machine (DNS rebinding), so that the browser takes the server for a part of the attacker's site.
+     * @param isAuthenticated whether authentication is on. If not, each request must pass {@link #checkHost}.
      */
     BrowserPolicy(CorsOrigins origins, InetSocketAddress bound, boolean isAuthenticated) {
         this.origins = origins;
         boolean isLoopback = bound.getAddress() != null && bound.getAddress().isLoopbackAddress();
-        this.onlyHost = isLoopback && !isAuthenticated ? bound.getHostString() : null;
+        this.onlyHost = isLoopback ? bound.getHostString() : null;
+        this.isAuthenticated = isAuthenticated;
     }
 
     /**
@@ -50,16 +51,29 @@ final class BrowserPolicy {
      * @throws HttpError if it is not permitted
      */
     void check(Exchange request) {
+        if (!isAuthenticated) {
+            checkHost(request);
+        }
+        if (!request.isRead() && !request.method().equals(OPTIONS)) {
+            checkSite(request, request.header("Host"));
+        }
+    }
+
+    /**
+     * Checks a request that gets permissions without credentials. A port on a loopback address accepts only the host
+     * names of this machine. Another name would belong to an attacker who has changed its address to that of this
+     * machine (DNS rebinding), so that the browser takes the server for a part of the attacker's site.
+     *
+     * @throws HttpError if it is not permitted
+     */
+    void checkHost(Exchange request) {
         String host = request.header("Host");
         if (onlyHost != null && host != null && !isThisMachine(host, onlyHost)) {
             throw refusal(
                     "Host",
                     host,
                     "localhost, a loopback address or the value of bind, " + onlyHost,
-                    PROXY_ADVICE + "; other names need --users");
-        }
-        if (!request.isRead() && !request.method().equals(OPTIONS)) {
-            checkSite(request, host);
+                    PROXY_ADVICE + "; other names need " + (isAuthenticated ? "credentials" : "--users"));
         }
     }
 

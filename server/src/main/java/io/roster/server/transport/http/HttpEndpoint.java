@@ -72,13 +72,9 @@ public final class HttpEndpoint implements AutoCloseable {
             throws IOException {
         Lane lane = workers.open(REQUESTS);
         HttpConnections connections = new HttpConnections(maxConnections, limits.idleMs());
-        RequestHandler handler = new RequestHandler(
-                newRouter,
-                new AuthFilter(access),
-                new BrowserPolicy(limits.origins(), port.address(), access.isOn()),
-                limits,
-                port,
-                lane::offer);
+        BrowserPolicy browsers = new BrowserPolicy(limits.origins(), port.address(), access.isOn());
+        RequestHandler handler =
+                new RequestHandler(newRouter, new AuthFilter(access, browsers), browsers, limits, port, lane::offer);
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(() -> newListener(loops, port))

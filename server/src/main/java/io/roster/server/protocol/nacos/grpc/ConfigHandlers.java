@@ -90,7 +90,7 @@ public final class ConfigHandlers {
         permissions.authorize(request.caller(), Role.READ, key, request.type());
         request.session().configs().requireListened(request.caller(), Stream.of(key));
         if (!body.tag.isEmpty()) {
-            read(request, key, store.configs().resolveGray(key, ConfigNames.TAG + body.tag));
+            read(request, key, ConfigNames.resolveTag(store.configs(), key, body.tag, request.caller()));
             return;
         }
         ConfigListening listening = request.session().configs();

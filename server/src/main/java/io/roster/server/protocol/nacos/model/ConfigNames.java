@@ -6,9 +6,13 @@ import com.google.common.base.Strings;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
+import io.roster.server.config.ConfigState;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.GrayVersion;
+import io.roster.server.config.ResolvedConfig;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.security.principal.Caller;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +58,19 @@ public final class ConfigNames {
             return new Gray(GrayRule.BETA, ConfigRules.gray(GrayRule.BETA, GrayRule.addresses(betaIps)));
         }
         return tag == null ? new Gray("", null) : new Gray(TAG + tag, ConfigRules.gray(TAG + tag, GrayRule.tag(tag)));
+    }
+
+    /**
+     * The gray version that is named after a tag. Its rule may select other clients than those with the tag, and then an
+     * anonymous client does not get it.
+     */
+    public static ResolvedConfig resolveTag(ConfigState configs, ConfigKey key, String tag, Caller caller) {
+        ResolvedConfig named = configs.resolveGray(key, TAG + tag);
+        GrayVersion gray = named.entry() == null ? null : named.entry().shownGray(TAG + tag);
+        boolean isForTag = gray != null
+                && gray.rule().kind() == GrayRule.Kind.TAG
+                && gray.rule().expression().equals(tag);
+        return isForTag || !caller.principal().isAnonymous() ? named : ResolvedConfig.NONE;
     }
 
     /** The tag of a version, or null. */

@@ -11,6 +11,7 @@ import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.admin.configs.Acknowledgements;
 import io.roster.server.admin.configs.ConfigDelivery;
+import io.roster.server.admin.configs.ConfigEncoder;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
 import io.roster.server.config.ConfigClient;
@@ -421,7 +422,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
         progress.onSent(key, wanted);
         secrets.onSent(key);
-        send(ConfigEvent.newBuilder().setConfig(config));
+        send(ConfigEvent.newBuilder().setConfig(ConfigEncoder.shownTo(caller, config)));
     }
 
     private void send(ConfigEvent.Builder event) {

@@ -142,7 +142,7 @@ final class NacosConfigCalls {
         permissions.authorize(exchange.caller(), Role.READ, key, exchange.action());
         String tag = exchange.parameters().find("tag");
         if (tag != null) {
-            next.accept(store.configs().resolveGray(key, ConfigNames.TAG + tag));
+            next.accept(ConfigNames.resolveTag(store.configs(), key, tag, exchange.caller()));
             return;
         }
         ConfigClient client = client(exchange);
