@@ -136,8 +136,14 @@ public final class RejectedClients {
         Key key = new Key(Text.host(caller.from()), service);
         String shown = LogText.of(reason, MAX_REASON_LENGTH);
         if (add(key, caller.authenticatedName(), cause, shown)) {
+            // The error about an invalid request can quote any part of it, such as a password in its metadata.
             log.warn(
-                    "a client at {} cannot register{}: {}", key.host(), service == null ? "" : " in " + service, shown);
+                    "a client at {} cannot register{}: {}",
+                    key.host(),
+                    service == null ? "" : " in " + service,
+                    cause == Cause.LIMIT
+                            ? "its request is invalid or exceeds a limit; roster status shows the error"
+                            : shown);
         }
     }
 

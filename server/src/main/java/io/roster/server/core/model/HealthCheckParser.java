@@ -224,7 +224,8 @@ final class HealthCheckParser {
         String name = colon < 0 ? "" : value.substring(0, colon).trim();
         String content = value.substring(colon + 1).trim();
         if (!HEADER_NAME.matcher(name).matches() || !PRINTABLE.matcher(content).matches()) {
-            throw invalid("header=" + value, "Name:value in printable ASCII characters, without line ends");
+            // The value may be a password, and clients log this error.
+            throw invalid("header=" + name, "Name:value in printable ASCII characters, without line ends");
         }
         headers.put(name, content);
     }

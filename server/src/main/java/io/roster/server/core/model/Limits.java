@@ -200,9 +200,10 @@ public record Limits(
                     ErrorText.RAISED_BY.of(ErrorText.METADATA_LENGTH.of(metadataLength), METADATA_SETTING));
         }
         if (invalid != null) {
+            // The value may be a password, and clients log this error.
             throw RegistryException.invalid(
                     "metadata[" + invalid.getKey() + "]",
-                    invalid.getValue(),
+                    ErrorText.CHARACTERS.of(invalid.getValue().length()),
                     "valid Unicode without control characters");
         }
         return metadata;

@@ -37,13 +37,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Changes one service, for a command or for the server's own work. Confined to the shard's loop. */
 final class ServiceEditor implements EditableService {
-
-    private static final Logger log = LoggerFactory.getLogger(ServiceEditor.class);
 
     private final ShardState shard;
     private final ServiceName name;
@@ -313,11 +309,6 @@ final class ServiceEditor implements EditableService {
         shard.addBytes(
                 (override == null ? 0 : MemoryLimits.of(override)) - (former == null ? 0 : MemoryLimits.of(former)));
         service.override(key, override);
-        if (override == null) {
-            log.info("the override of {} in {} is removed", key, name);
-        } else {
-            log.info("an operator set an override for {} of {}: {}", key, name, override);
-        }
     }
 
     /** The part of {@code RemoveService} that durable data does not decide. */
