@@ -91,6 +91,7 @@ final class Features {
                 group.members(),
                 base.workers(),
                 commands,
+                data.commands().writerQuota(),
                 data.commands().drains(),
                 data.namespaces(),
                 group.confirming(data.configs()),

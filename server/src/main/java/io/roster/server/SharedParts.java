@@ -22,6 +22,7 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.command.WriterQuota;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
@@ -70,6 +71,7 @@ public final class SharedParts {
             Members members,
             Workers workers,
             CommandExecutor executor,
+            WriterQuota writerQuota,
             DurableDrains drains,
             Namespaces storedNamespaces,
             ConfigStore store,
@@ -90,7 +92,7 @@ public final class SharedParts {
         Fanouts fanouts = node.fanouts();
         PrincipalUsages usages = node.clients().usages();
 
-        commands = new AuthorizedRegistry(registry, executor, access);
+        commands = new AuthorizedRegistry(registry, executor, writerQuota, access);
         decoder = new NativeDecoder(registry.limits());
         deregistrations = new Deregistrations(registry, node.propagation(), members);
         var namespaceClients = new NamespaceClients(fanouts, node.configClients(), members.others(), workers);

@@ -5,6 +5,7 @@ package io.roster.server.security;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.command.WriterQuota;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
@@ -31,14 +32,16 @@ public final class AuthorizedRegistry {
 
     private final Registry registry;
     private final CommandExecutor executor;
+    private final WriterQuota quota;
     private final AccessControl access;
 
     /**
      * @param executor executes the commands on the registry
      */
-    public AuthorizedRegistry(Registry registry, CommandExecutor executor, AccessControl access) {
+    public AuthorizedRegistry(Registry registry, CommandExecutor executor, WriterQuota quota, AccessControl access) {
         this.registry = registry;
         this.executor = executor;
+        this.quota = quota;
         this.access = access;
     }
 
@@ -93,10 +96,12 @@ public final class AuthorizedRegistry {
     }
 
     private <T extends @Nullable Object> void execute(
-            Caller caller, Role needed, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
+            Caller caller, Role needed, RegistryCommand<T> command, long requestKey, Ack<T> done) {
+        Ack<T> ack = done;
         if (access.isOn()) {
             try {
                 access.authorize(caller, needed, command.service(), nameOf(command));
+                ack = withinQuota(caller, command, done);
             } catch (RegistryException refusal) {
                 ack.done(Outcome.refused(refusal));
                 return;
@@ -120,6 +125,19 @@ public final class AuthorizedRegistry {
                     }
                     return null;
                 });
+    }
+
+    /** Reserves room for a writer's durable command until it is acknowledged. */
+    private <T extends @Nullable Object> Ack<T> withinQuota(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
+        if (!(command instanceof DurableCommand<T> durable)
+                || access.permitted(caller, Role.OPERATE).test(command.service())) {
+            return ack;
+        }
+        Runnable release = quota.reserve(durable);
+        return outcome -> {
+            release.run();
+            ack.done(outcome);
+        };
     }
 
     /**

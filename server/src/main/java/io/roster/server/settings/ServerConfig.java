@@ -347,6 +347,7 @@ public final class ServerConfig {
     private PrincipalQuota principalQuota() {
         double share = values.share(Setting.PRINCIPAL_SHARE);
         return new PrincipalQuota(
+                share,
                 part(share, values.count(Setting.MAX_CLIENTS)),
                 part(share, limits.instances()),
                 part(share, limits.memory().registryBytes()),

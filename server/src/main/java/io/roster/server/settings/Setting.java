@@ -321,7 +321,7 @@ public enum Setting {
             ValueType.SHARE,
             "Quota of one user, token or certificate, as a share of max-clients, max-instances,"
                     + " max-registry-bytes, max-services (for its subscriptions) and the part of max-held-bytes that"
-                    + " others do not use. All persistent instances together count as one more user. Requires --users"
+                    + " others do not use. All durable data of services counts as one more user. Requires --users"
                     + " to have an effect."),
     REQUESTS_PER_SECOND(
             Group.CONNECTION_LIMITS,

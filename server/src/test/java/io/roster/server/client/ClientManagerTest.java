@@ -27,7 +27,7 @@ class ClientManagerTest {
             3,
             (client, departure) -> released.add(client + " " + departure),
             new PauseDetector(List.of(), 0),
-            new PrincipalUsages(new PrincipalQuota(2, 100, 100, 100, 100, 1_000)),
+            new PrincipalUsages(new PrincipalQuota(1, 2, 100, 100, 100, 100, 1_000)),
             () -> 0);
 
     @Test
@@ -105,7 +105,7 @@ class ClientManagerTest {
 
     @Test
     void requestsOverTheRateOfAPrincipalAreDelayed() {
-        PrincipalUsage usage = new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1_000));
+        PrincipalUsage usage = new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1, 1_000));
         assertThat(usage.requestDelayNanos(1_000, 0))
                 .as("a burst of one second")
                 .isZero();

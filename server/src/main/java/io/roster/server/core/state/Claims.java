@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
+import io.roster.server.client.PrincipalQuota;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.RegistrationRequest;
@@ -81,10 +82,15 @@ final class Claims {
         }
     }
 
-    private static boolean isNearQuota(@Nullable PrincipalUsage usage, int more, long bytes) {
+    private boolean isNearQuota(@Nullable PrincipalUsage usage, int more, long bytes) {
         return usage != null
                 && (usage.registrations() > usage.quota().registrations() - more
-                        || usage.registrationBytes() > usage.quota().registrationBytes() - bytes);
+                        || usage.registrationBytes() > usage.quota().registrationBytes() - bytes
+                        || !usage.quota()
+                                .leavesRoom(
+                                        usage.registrations() + more,
+                                        Math.min(freeInstances() - more, freeServices() - 1))
+                        || !usage.quota().leavesRoom(usage.registrationBytes() + bytes, freeBytes() - bytes));
     }
 
     /**
@@ -130,7 +136,38 @@ final class Claims {
                 throw RegistryException.exhausted(
                         "instances-per-client", limits.instancesPerClient(), "deregister some, or raise the limit");
             }
+            checkLeavesRoom(client.usage(), service == null, newInAll, bytesInAll);
         }
+    }
+
+    private void checkLeavesRoom(@Nullable PrincipalUsage usage, boolean isNewService, int more, long bytes) {
+        if (usage == null) {
+            return;
+        }
+        PrincipalQuota quota = usage.quota();
+        if (more > 0) {
+            quota.checkLeavesRoom("max-instances", usage.registrations() + more, freeInstances() - more);
+        }
+        if (bytes > 0) {
+            quota.checkLeavesRoom("max-registry-bytes", usage.registrationBytes() + bytes, freeBytes() - bytes);
+        }
+        if (isNewService) {
+            // A service has no owner, but each instance may have created one.
+            long services = Math.min(usage.registrations() + 1, (long) (quota.share() * limits.services()));
+            quota.checkLeavesRoom("max-services", services, freeServices() - 1);
+        }
+    }
+
+    private long freeInstances() {
+        return limits.instances() - counters.claims.get();
+    }
+
+    private long freeServices() {
+        return limits.services() - counters.services.get();
+    }
+
+    private long freeBytes() {
+        return limits.memory().registryBytes() - counters.bytes.get();
     }
 
     /** All requests of one command belong to one principal. */

@@ -18,6 +18,7 @@ import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.command.WriterQuota;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -56,12 +57,18 @@ public final class DurableCommands {
     private final DurableStore store;
     private final Registry registry;
     private final PrincipalQuota quota;
+    private final WriterQuota writerQuota;
 
-    /** @param quota how much all persistent instances may use together */
+    /** @param quota how much all persistent instances may use together, and all durable data before writers are rejected */
     public DurableCommands(DurableStore store, Registry registry, PrincipalQuota quota) {
         this.store = store;
         this.registry = registry;
         this.quota = quota;
+        this.writerQuota = new DurableQuota(store, registry, quota);
+    }
+
+    public WriterQuota writerQuota() {
+        return writerQuota;
     }
 
     public DurableDrains drains() {
@@ -265,14 +272,14 @@ public final class DurableCommands {
             DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
         ServiceData copy = store.services().about(command.service(), keys);
         int more = keys.size() - copy.overrides.size();
-        long bytes = copy.overrideBytes();
+        long bytes = copy.bytes();
         var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
         int most = registry.limits().overrides().count();
         double room = share(command) * most * registry.shards().size();
         if (more > 0 && store.services().overrideCount() + more > room) {
             throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
         }
-        registry.checkRoom(command.service(), 0, copy.overrideBytes() - bytes);
+        registry.checkRoom(command.service(), 0, copy.bytes() - bytes);
         return store.submit(command, requestKey);
     }
 

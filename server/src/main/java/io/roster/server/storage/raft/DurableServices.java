@@ -47,8 +47,7 @@ final class DurableServices {
 
     private final Map<ServiceName, ServiceData> services = new HashMap<>();
 
-    /** The number of persistent instances and their estimated memory. */
-    private long instanceCount;
+    private DurableUsage usage = DurableUsage.NONE;
 
     private long instanceBytes;
 
@@ -255,7 +254,7 @@ final class DurableServices {
 
     private void count(ServiceName name, ServiceData data, int sign) {
         servicesDigest += sign * data.digest(name);
-        instanceCount += (long) sign * data.instances.size();
+        usage = usage.plus(sign, data.usage(name));
         instanceBytes += sign * data.instanceBytes;
         overrideCount += (long) sign * data.overrides.size();
         drainedCount += (long) sign * data.drains.size();
@@ -266,12 +265,16 @@ final class DurableServices {
         }
     }
 
-    /** The number of persistent instances. */
-    synchronized long instanceCount() {
-        return instanceCount;
+    synchronized DurableUsage usage() {
+        return usage;
     }
 
-    /** Their estimated memory. */
+    /** The number of persistent instances. */
+    synchronized long instanceCount() {
+        return usage.instances();
+    }
+
+    /** The estimated memory of the persistent instances. */
     synchronized long instanceBytes() {
         return instanceBytes;
     }

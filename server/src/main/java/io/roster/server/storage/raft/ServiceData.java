@@ -38,6 +38,8 @@ final class ServiceData {
     /** The estimated memory of the instances. */
     long instanceBytes;
 
+    private long overrideBytes;
+
     /** The sum of the digests of all instances, overrides and drains. */
     private long digest;
 
@@ -87,12 +89,14 @@ final class ServiceData {
     void putOverride(InstanceKey key, KeptOverride override) {
         removeOverride(key);
         overrides.put(key, override);
+        overrideBytes += MemoryLimits.of(override.values());
         digest += digest(key, override);
     }
 
     void removeOverride(InstanceKey key) {
         KeptOverride removed = overrides.remove(key);
         if (removed != null) {
+            overrideBytes -= MemoryLimits.of(removed.values());
             digest -= digest(key, removed);
         }
     }
@@ -185,11 +189,13 @@ final class ServiceData {
                                 settings.selector()));
     }
 
-    /** The estimated memory of the overrides. */
-    long overrideBytes() {
-        return overrides.values().stream()
-                .mapToLong(override -> MemoryLimits.of(override.values()))
-                .sum();
+    /** The estimated memory of the settings, instances and overrides. */
+    long bytes() {
+        return MemoryLimits.of(settings) + instanceBytes + overrideBytes;
+    }
+
+    DurableUsage usage(ServiceName name) {
+        return isEmpty() ? DurableUsage.NONE : new DurableUsage(1, instances.size(), MemoryLimits.of(name) + bytes());
     }
 
     /** Copies the settings, and the persistent instances, overrides and drains with the given keys. */
