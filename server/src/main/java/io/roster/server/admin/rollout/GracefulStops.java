@@ -38,7 +38,7 @@ record GracefulStops(Rollout rollout, Fleet fleet, Participants participants, Fa
         } else if (!participant.hasEndedOnce()) {
             participants.put(participant.withFirstRunMs(Math.max(1, ageMs(ending) - runMs)));
         } else if (isLone
-                && place.has(Mark.SUCCESSOR)
+                && (place.has(Mark.SUCCESSOR) || ageMs(ending) < participant.firstRunMs() / 2)
                 && runMs < Math.min(Rules.settlingMs(place, rollout), participant.firstRunMs() / 2)) {
             failures.addEarlyStop(place, 1);
         } else {

@@ -35,7 +35,8 @@ final class Participants {
             boolean isUndecided =
                     !all.containsKey(application) || of(application).role() == Role.LONE;
             if (isUndecided && (isFirstView || fleet.of(application).stream().anyMatch(ClientGroup::isResumed))) {
-                put(counted(of(application).with(Role.LONE), clients));
+                int deployed = of(application).clients() == 1 ? startedAfterReconnect(application) : 0;
+                put(counted(of(application).with(Role.LONE), clients - deployed));
             }
         });
         if (isFirstView) {
@@ -115,6 +116,19 @@ final class Participants {
         Multiset<Application> sizes = sizes(places);
         all.replaceAll((application, each) ->
                 counted(each.mustPass() ? each.with(Mark.PASSED) : each, sizes.count(application)));
+    }
+
+    /** The clients that have started since another one reconnected, as in a deployment. */
+    private int startedAfterReconnect(Application application) {
+        long reconnectedMs = fleet.of(application).stream()
+                .filter(ClientGroup::isResumed)
+                .mapToLong(ClientGroup::sinceMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return fleet.of(application).stream()
+                .filter(group -> !group.isResumed() && group.sinceMs() > reconnectedMs)
+                .mapToInt(ClientGroup::size)
+                .sum();
     }
 
     private Participant counted(Participant participant, int clients) {

@@ -24,8 +24,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +57,7 @@ class RolloutSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void harmfulContentIsNeverPromotedAndGoodContentIsRarelyRolledBack(Scenario scenario, @TempDir Path directory) {
         List<Run> runs = new ArrayList<>();
         try (ContentStore contents = new ContentStore(directory)) {
@@ -187,7 +190,9 @@ class RolloutSimulationTest {
             // A client that has deregistered, and that a deployment then stops, has shut down like any other.
             boolean isOrderly =
                     kind.reaction().isOrderly() || (kind.reaction() == Reaction.DEREGISTERS && deployed.contains(kind));
-            long harmed = count(site.victims, kind) - (isOrderly ? 1 : 0);
+            // The first exit of a lone client passes for the end of a job, and only the next one is an early exit.
+            int toleratedExits = applications.getOrDefault(kind, 0) == 1 && !kind.registers() ? 2 : 1;
+            long harmed = count(site.victims, kind) - (isOrderly ? toleratedExits : 0);
             long exposed = count(site.exposed, kind);
             require(
                     harmed * 10 <= exposed && (harmed == 0 || kind.reaction() != Reaction.REJECTS),
