@@ -9,11 +9,30 @@ import io.roster.client.internal.session.Calls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Hands the answers to calls over to the threads of the program. Any thread. */
 final class Answers {
+    private static final long IDLE_THREAD_MS = 10_000;
+
     private final EventLoop loop;
     private final Calls calls;
+
+    /**
+     * The application may occupy the JVM's common pool, and may block in a dependent stage, so no answer waits for a
+     * thread. The few that arrive after {@link #close} get one each.
+     */
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_MS,
+            TimeUnit.MILLISECONDS,
+            new SynchronousQueue<>(),
+            Answers::newThread,
+            (task, closed) -> newThread(task).start());
 
     Answers(EventLoop loop, Calls calls) {
         this.loop = loop;
@@ -22,8 +41,13 @@ final class Answers {
 
     /** Waits for a call and takes it back if it fails, so that it has no effect that the program does not know of. */
     <T> T await(Call<T> call) {
+        return await(call, call.answer());
+    }
+
+    /** The same for a result that follows from the call's answer. */
+    <T> T await(Call<?> call, CompletableFuture<T> result) {
         try {
-            return await(call.answer());
+            return await(result);
         } catch (RosterException failure) {
             calls.withdraw(call);
             throw failure;
@@ -51,27 +75,45 @@ final class Answers {
     /** Completes a copy of an answer on another thread, so that dependent code cannot block the client. */
     <T> CompletableFuture<T> handOff(CompletableFuture<T> answer) {
         CompletableFuture<T> copy = new CompletableFuture<>();
-        var unused = answer.whenCompleteAsync((value, failure) -> {
-            if (failure == null) {
-                copy.complete(value);
-            } else {
-                copy.completeExceptionally(
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
-            }
-        });
+        var unused = answer.whenCompleteAsync(
+                (value, failure) -> {
+                    if (failure == null) {
+                        copy.complete(value);
+                    } else {
+                        copy.completeExceptionally(
+                                failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure);
+                    }
+                },
+                answer.isDone() ? Runnable::run : threads);
         return copy;
     }
 
     /** The same for a call, which is taken back if the program cancels the future or completes it with an exception. */
     <T> CompletableFuture<T> handOff(Call<T> call) {
-        CompletableFuture<T> copy = handOff(call.answer());
+        return handOff(call, call.answer());
+    }
+
+    /** The same for a result that follows from the call's answer. */
+    <T> CompletableFuture<T> handOff(Call<?> call, CompletableFuture<T> result) {
+        CompletableFuture<T> copy = handOff(result);
         var unused = copy.whenComplete((value, failure) -> {
             if (failure != null) {
                 calls.withdraw(call);
             }
         });
         return copy;
+    }
+
+    /** Lets the threads end. */
+    void close() {
+        threads.shutdown();
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "roster-futures");
+        thread.setDaemon(true);
+        return thread;
     }
 }

@@ -11,9 +11,8 @@ import java.util.concurrent.CompletableFuture;
  * completes with the result, or with the {@link RosterException} that the blocking method throws. It waits for a server
  * for at most the client's {@linkplain RosterClientBuilder#timeout timeout}.
  *
- * <p>Futures complete on the default executor of {@link CompletableFuture}, which is normally
- * {@link java.util.concurrent.ForkJoinPool#commonPool}. On a small machine, that pool may have only one thread. Run
- * dependent stages that block on your own executor, or they delay other futures.
+ * <p>Futures complete on the client's own threads, never on the JVM's common pool. A dependent stage that blocks
+ * occupies one of them, but delays no other future.
  *
  * <p>If you cancel the future of a subscription or of an ephemeral registration, the client undoes the operation. It
  * also does so if you complete the future with an exception, as {@link CompletableFuture#orTimeout} does. Cancelling a

@@ -11,11 +11,11 @@ import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.registration.Heartbeats;
 import io.roster.client.internal.registration.Registrations;
 import io.roster.client.internal.registration.Registrations.Lifetime;
+import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.Connector;
 import io.roster.client.internal.session.OwnAddress;
-import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.SubscriptionKey;
 import io.roster.client.internal.subscription.ListenerThreads;
 import io.roster.client.internal.subscription.Subscriptions;
@@ -25,16 +25,12 @@ import java.io.Closeable;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client of Roster, which registers instances, discovers services and follows {@linkplain #configs configurations}.
@@ -60,14 +56,11 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private static final String PROCESS = ProcessHandle.current().pid() + "-"
             + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
-    private static final Logger log = LoggerFactory.getLogger(RosterClient.class);
-
     private final ClientSettings settings;
     private final EventLoop loop;
     private final Runnable stopLoop;
     private final @Nullable ListenerThreads ownExecutor;
     private final Calls calls;
-    private final LocalCache cache;
     private final ConfigCache configCache;
     private final Answers answers;
     private final Registrations registrations;
@@ -75,6 +68,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private final ConfigSubscriptions configSubscriptions;
     private final Lookups lookups;
     private final Connector connector;
+    private final GracefulShutdown shutdown;
     private final Balancers balancers = new Balancers();
 
     RosterClient(
@@ -94,7 +88,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 settings.timeoutMs(),
                 settings.subscribesOffline(),
                 () -> serverStatus().summary());
-        cache = new LocalCache(loop, settings.cacheDirectory(), settings.app());
+        LocalCache cache = new LocalCache(loop, settings.cacheDirectory(), settings.app());
         configCache = new ConfigCache(cache, settings.cachesSecrets());
         answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
@@ -104,11 +98,14 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         lookups = new Lookups(calls, cache, settings.timeoutMs(), namespace);
         Heartbeats heartbeats =
                 settings.lifetime() == Lifetime.HEARTBEATS ? new Heartbeats(loop, registrations, namespace) : null;
+        SessionRestorer parts =
+                new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, cache, heartbeats);
         connector = new Connector(
                 loop,
                 new Connector.Target(settings.servers(), channels, settings.identity(), hello(settings)),
                 random,
-                new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, cache, heartbeats));
+                parts);
+        shutdown = new GracefulShutdown(loop, parts, connector);
         if (settings.startsOffline()) {
             calls.startOffline();
         }
@@ -134,22 +131,26 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
 
     @Override
     public void registerInstances(ServiceName service, List<Instance> instances) {
-        answers.await(registrations.register(whole(service), instances));
+        Call<Void> call = registrations.register(whole(service), instances);
+        answers.await(call, whenListed(service, call));
     }
 
     @Override
     public CompletableFuture<Void> registerInstancesAsync(ServiceName service, List<Instance> instances) {
-        return answers.handOff(registrations.register(whole(service), instances));
+        Call<Void> call = registrations.register(whole(service), instances);
+        return answers.handOff(call, whenListed(service, call));
     }
 
     @Override
     public void deregisterInstance(ServiceName service, Instance instance) {
-        answers.await(registrations.deregister(whole(service), instance));
+        Call<Void> call = deregister(service, instance);
+        answers.await(call, whenListed(service, call));
     }
 
     @Override
     public CompletableFuture<Void> deregisterInstanceAsync(ServiceName service, Instance instance) {
-        return answers.handOff(registrations.deregister(whole(service), instance));
+        Call<Void> call = deregister(service, instance);
+        return answers.handOff(call, whenListed(service, call));
     }
 
     @Override
@@ -260,49 +261,49 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     }
 
     /**
-     * Closes the client and ends its subscriptions. Pending and later operations fail with
-     * {@link RosterException.Code#CLOSED}. Calling it again has no effect.
+     * Shuts the client down gracefully. It deregisters its ephemeral instances, waits until their subscribers have the
+     * new lists, and then ends its subscriptions and its connection. Stop your own server after this method has
+     * returned, so that consumers lose no calls.
      *
-     * <p>The server removes the client's ephemeral instances at once. If the client has no connection, they may stay
-     * until its grace period ends. With {@link RosterClientBuilder#heartbeats}, they stay until their leases expire, so
-     * deregister them first.
+     * <p>Lookups keep working during that wait. Afterwards, pending and later operations fail with
+     * {@link RosterException.Code#CLOSED}. Calling this method again only waits for the first call.
      *
-     * <p>This method blocks for up to 3 s while the client disconnects, and then waits for pending writes to the local
-     * cache.
+     * <p>Persistent instances stay. With {@link RosterClientBuilder#heartbeats}, instances stay until their leases
+     * expire, so deregister them first. If no server responds, the client logs a warning, and its instances may stay
+     * until its grace period ends.
+     *
+     * <p>This method blocks for up to 3 s, also on an interrupted thread, and then waits for pending writes to the
+     * local cache. A listener may call it.
      */
     @Override
     public void close() {
-        try {
-            disconnect().get(3 * Session.LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            cache.awaitClosed();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            log.warn(
-                    "could not disconnect cleanly; the server may list this client's instances until they time out", e);
+        var unused = disconnect().thenRun(this::stopThreads);
+        // A direct executor runs listeners on the loop, which cannot wait for itself.
+        if (!loop.inLoop()) {
+            shutdown.await();
         }
+    }
+
+    CompletableFuture<Void> disconnect() {
+        return shutdown.start();
+    }
+
+    private void stopThreads() {
         stopLoop.run();
+        answers.close();
         if (ownExecutor != null) {
             ownExecutor.shutdown();
         }
     }
 
-    CompletableFuture<Void> disconnect() {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        boolean isRunning = loop.execute(() -> {
-            calls.close();
-            if (connector.lacksQuorum()) {
-                // Such a server takes the end of the stream for a move to another member, and keeps the instances.
-                registrations.deregisterAll();
-            }
-            subscriptions.close();
-            var unused = configSubscriptions
-                    .close()
-                    .thenCompose(left -> connector.close())
-                    .thenRun(() -> ended.complete(null));
-            cache.close();
-        });
-        return isRunning ? ended : CompletableFuture.allOf();
+    private Call<Void> deregister(ServiceName service, Instance instance) {
+        Call<Void> call = registrations.deregister(whole(service), instance);
+        subscriptions.excuseCallingListener(Set.of(whole(service)), call.answer());
+        return call;
+    }
+
+    private CompletableFuture<Void> whenListed(ServiceName service, Call<Void> change) {
+        return subscriptions.whenListed(whole(service), change, settings.timeoutMs());
     }
 
     private CompletableFuture<InstanceList> list(ServiceName service) {

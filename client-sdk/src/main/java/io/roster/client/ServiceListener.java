@@ -10,6 +10,9 @@ package io.roster.client;
  * <p>If a listener throws, the client logs the exception and continues with the next event; if it is slow, changes are
  * merged into fewer events. It may block and may call the client. With the default executor, blocking delays only its
  * own events. The client logs a warning when one call takes longer than 5 s.
+ *
+ * <p>The client confirms a list to the server when all listeners of that service have returned with it. A provider's
+ * graceful shutdown and a drain wait for that, so stop using a removed instance before you return.
  */
 @FunctionalInterface
 public interface ServiceListener {

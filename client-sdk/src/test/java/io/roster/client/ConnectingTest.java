@@ -407,7 +407,7 @@ final class ConnectingTest {
         network.advance(10_000);
 
         assertThat(client.serverStatus().address()).isEqualTo("b:1");
-        assertThat(a.stream().isHalfClosed).isTrue();
+        assertThat(a.streams.get(0).isHalfClosed).isTrue();
     }
 
     @Test
@@ -492,7 +492,7 @@ final class ConnectingTest {
         FakeServer server = network.server("a:1");
         RosterClient client = network.client("a:1");
         network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
-        server.answers = message -> null;
+        server.answers = message -> message.hasQuery() ? null : FakeServer.ok();
         CompletableFuture<InstanceList> list = client.getAllInstancesAsync("orders");
         network.run();
 
@@ -500,7 +500,7 @@ final class ConnectingTest {
 
         assertThat(network.failure(list).code()).isEqualTo(Code.CLOSED);
         assertThat(server.stream().isHalfClosed).isTrue();
-        assertThat(server.stream().received(BodyCase.DEREGISTER)).isEmpty();
+        assertThat(server.stream().received(BodyCase.DEREGISTER)).hasSize(1);
         assertThat(client.serverStatus().state()).isEqualTo(ServerStatus.State.CLOSED);
         assertThat(network.failure(client.getAllInstancesAsync("orders")).code())
                 .isEqualTo(Code.CLOSED);

@@ -48,7 +48,9 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
         @Override
         public void onNext(ClientMessage message) {
             received.add(message);
-            Reply.Builder reply = answers.apply(message);
+            boolean isLeft = knowsLeavingClients
+                    && message.getHello().getLeavingServerId().equals(welcome.getServerId());
+            Reply.Builder reply = isLeft ? refused(Reply.Code.CODE_UNAVAILABLE, "") : answers.apply(message);
             if (reply == null) {
                 return;
             }
@@ -136,6 +138,9 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
             .build();
     /** Answers a message; null means that the server does not answer. */
     Function<ClientMessage, Reply.Builder> answers = message -> ok();
+
+    /** False for a server before 0.7. */
+    boolean knowsLeavingClients = true;
 
     /** Whether unary calls are answered with UNAVAILABLE. */
     boolean isUnavailable;

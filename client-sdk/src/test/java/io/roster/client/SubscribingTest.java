@@ -3,6 +3,7 @@
 package io.roster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.roster.client.RosterException.Code;
 import io.roster.client.internal.session.ProtoMapper;
@@ -227,5 +228,17 @@ final class SubscribingTest {
 
     private ServiceEvent last() {
         return events.get(events.size() - 1);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // The null is the bad input.
+    void aNullListenerIsRejected() {
+        RosterClient other = network.client("a:1");
+
+        assertThatNullPointerException()
+                .isThrownBy(() -> other.subscribeAsync("orders", null).cancel(false));
+        assertThatNullPointerException()
+                .isThrownBy(() ->
+                        other.asyncConfigs().subscribeAsync("a.yaml", null).cancel(false));
     }
 }

@@ -5,13 +5,18 @@ package io.roster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.roster.client.internal.loop.ManualEventLoop;
 import io.roster.client.internal.session.Connector;
 import io.roster.client.internal.session.ServerAddress;
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServerMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A client, its servers and its clock. Everything runs on the test's thread, and only in {@link #run} and {@link
@@ -36,13 +42,19 @@ final class TestNetwork implements AutoCloseable {
 
     final ManualEventLoop loop = new ManualEventLoop();
     final List<ServerAddress> tried = new ArrayList<>();
+    /** For the random choices of the next client. */
+    long seed = 1;
+
     private final String name = UUID.randomUUID().toString();
     private final Map<String, Server> servers = new HashMap<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
+    private int started;
+
     /** Starts a server at an address such as "a:1". */
     FakeServer server(String address) {
         FakeServer fake = new FakeServer();
+        fake.welcome = fake.welcome.toBuilder().setServerId("s" + ++started).build();
         start(address, fake);
         return fake;
     }
@@ -65,6 +77,22 @@ final class TestNetwork implements AutoCloseable {
         }
     }
 
+    /** No call to this address gets a response, as if a firewall dropped its packets. */
+    void dropPackets(String address) {
+        MethodDescriptor<ClientMessage, ServerMessage> connect = RegistryGrpc.getConnectMethod();
+        start(
+                address,
+                Stream.of(
+                                connect,
+                                connect.toBuilder()
+                                        .setFullMethodName("grpc.health.v1.Health/Check")
+                                        .build())
+                        .map(method -> ServerServiceDefinition.builder(Objects.requireNonNull(method.getServiceName()))
+                                .addMethod(method, (call, headers) -> new ServerCall.Listener<ClientMessage>() {})
+                                .build())
+                        .toArray(ServerServiceDefinition[]::new));
+    }
+
     /** Breaks all streams of the server and refuses new ones. */
     void stop(String address) {
         Objects.requireNonNull(servers.remove(address)).shutdownNow();
@@ -77,7 +105,7 @@ final class TestNetwork implements AutoCloseable {
                         .timeout(Duration.ofMillis(TIMEOUT_MS))
                         .listenerExecutor(Runnable::run))
                 .settings();
-        RosterClient client = new RosterClient(settings, loop, this::channel, new Random(1), () -> {});
+        RosterClient client = new RosterClient(settings, loop, this::channel, new Random(seed), () -> {});
         run();
         return client;
     }

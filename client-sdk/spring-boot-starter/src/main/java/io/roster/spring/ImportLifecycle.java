@@ -91,7 +91,10 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             ConfigurableApplicationContext context = started.getApplicationContext();
             Duration patience =
                     RosterProperties.of(Binder.get(context.getEnvironment())).timeout();
-            CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(
+                            patience.toMillis(),
+                            TimeUnit.MILLISECONDS,
+                            task -> new Thread(task, "roster-ready").start())
                     .execute(() -> onReady(imports, context));
         } else if (event instanceof ApplicationReadyEvent ready) {
             onReady(imports, ready.getApplicationContext());

@@ -44,7 +44,7 @@ final class PropagationCheck {
     /**
      * @param revision the revision that subscribers must have, or a later one
      * @param timeoutMs when the report is made at the latest
-     * @param skipsSilent whether the check ends when only {@linkplain Outbox#isSilent silent} subscribers are behind
+     * @param skipsSilent whether the check ends when only {@linkplain SubscriptionState#isSilent silent} subscribers are behind
      */
     PropagationCheck(Fanout fanout, ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
         this.fanout = fanout;
@@ -112,11 +112,11 @@ final class PropagationCheck {
         long leftMs = deadlineMs - loop.nowMs();
         // A brief check says nothing about a subscriber.
         if (leftMs <= 0 && timeoutMs > fanout.registry().traffic().deregistrationWaitMs() / 2) {
-            behind.forEach(each -> each.subscription().outbox().isSilent = true);
+            behind.forEach(each -> each.subscription().onOverdue(receipts.get(each.subscription())));
         }
         if (leftMs <= 0
                 || behind.stream()
-                        .allMatch(each -> skipsSilent && each.subscription().outbox().isSilent)) {
+                        .allMatch(each -> skipsSilent && each.subscription().isSilent())) {
             List<SubscriberProgress> progress = new ArrayList<>();
             behind.stream()
                     .limit(SubscriberReport.MAX_PROGRESS)

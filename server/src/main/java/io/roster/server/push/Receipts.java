@@ -17,6 +17,11 @@ public interface Receipts {
     interface Receipt {
         /** Whether the client has confirmed this list or a later one of the same service. */
         boolean isReceived();
+
+        /** Whether the client has said that its application is still busy with a list of this service. */
+        default boolean isDelayed() {
+            return false;
+        }
     }
 
     /**

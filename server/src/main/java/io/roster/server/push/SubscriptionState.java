@@ -47,6 +47,9 @@ final class SubscriptionState {
     /** Whether it once had the latest list. Until then, the age of a change says nothing about the speed of pushes. */
     boolean hasCaughtUp;
 
+    /** The last delayed receipt that has let a wait time out. */
+    private Receipts.@Nullable Receipt overdue;
+
     /** See {@link SubscriptionPeriod#sinceMs}. */
     long sinceMs = SubscriptionPeriod.NOT_YET;
 
@@ -211,5 +214,19 @@ final class SubscriptionState {
         public int bytes() {
             return message instanceof LargeValue large ? large.bytes() : 0;
         }
+    }
+
+    /** A wait has timed out. A blocked listener says nothing about the other subscriptions of its client. */
+    void onOverdue(Receipts.@Nullable Receipt receipt) {
+        if (receipt != null && receipt.isDelayed()) {
+            overdue = receipt;
+        } else {
+            outbox.isSilent = true;
+        }
+    }
+
+    /** Whether a wait has timed out, and the subscriber has not caught up since. */
+    boolean isSilent() {
+        return outbox.isSilent || (overdue != null && !overdue.isReceived());
     }
 }

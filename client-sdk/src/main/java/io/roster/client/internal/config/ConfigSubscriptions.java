@@ -14,6 +14,7 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -57,7 +58,7 @@ public final class ConfigSubscriptions {
 
     /** Subscribes a listener; the call has its answer when the first content is known. */
     public Call<@Nullable Void> subscribe(ConfigName name, ConfigListener listener) {
-        return calls.submit(new Subscribe(name, listener));
+        return calls.submit(new Subscribe(name, Objects.requireNonNull(listener, "listener")));
     }
 
     public Call<@Nullable Void> unsubscribe(ConfigName name, ConfigListener listener) {

@@ -5,6 +5,7 @@ package io.roster.client.internal.registration;
 import io.roster.client.Instance;
 import io.roster.client.RosterException;
 import io.roster.client.ServiceName;
+import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
@@ -35,6 +36,10 @@ final class RegisterCall extends RegistrationCall {
 
     @Override
     protected void begin() {
+        if (all.isClosed()) {
+            fail(Calls.closed(this));
+            return;
+        }
         int count = all.desiredCount();
         if (count + instances.size() > Registrations.MAX_INSTANCES) {
             fail(new RosterException(

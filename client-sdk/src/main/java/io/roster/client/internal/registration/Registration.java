@@ -87,6 +87,11 @@ final class Registration {
         return desired == null && server != ServerState.ABSENT && unanswered == 0 && pendingCalls == 0 && !isDeferred;
     }
 
+    /** Whether a server may hold the instance. */
+    boolean mayBeHeld() {
+        return server != ServerState.ABSENT || unanswered > 0;
+    }
+
     /** Whether there is nothing left to remember. */
     boolean isIdle() {
         return desired == null && server == ServerState.ABSENT && unanswered == 0 && pendingCalls == 0;
@@ -98,8 +103,8 @@ final class Registration {
      * @param mayHold whether the server may still hold what was registered on an earlier session
      */
     void onNewSession(boolean mayHold) {
-        boolean wasSent = server != ServerState.ABSENT || unanswered > 0;
-        server = mayHold && wasSent ? ServerState.UNKNOWN : ServerState.ABSENT;
+
+        server = mayHold && mayBeHeld() ? ServerState.UNKNOWN : ServerState.ABSENT;
         unanswered = 0;
         isDeferred = false;
     }

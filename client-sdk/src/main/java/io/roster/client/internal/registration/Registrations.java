@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,9 @@ public final class Registrations {
 
     /** What must be answered before a resumed session is complete; null if there is nothing to complete. */
     private @Nullable Set<Registration> unrepeated;
+
+    /** Null until the client closes. Completes when no registration is left. */
+    private @Nullable CompletableFuture<Void> closed;
 
     /** How long the server keeps what a client has registered. */
     public enum Lifetime {
@@ -161,13 +166,36 @@ public final class Registrations {
         return desiredCount;
     }
 
-    /** Deregisters the instances that end with the stream, without waiting for the replies. */
-    public void deregisterAll() {
-        if (session != null && lifetime == Lifetime.CONNECTION) {
-            for (Registration.Id id : all.keySet()) {
-                session.send(ProtoMapper.deregister(id.service(), id.key()), reply -> {});
-            }
+    /** The services in which a server may hold instances that end with this client's stream. */
+    public Set<ServiceName> servicesOfStream() {
+        return all.values().stream()
+                .filter(each -> lifetime == Lifetime.CONNECTION && each.mayBeHeld())
+                .map(each -> each.id().service())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Rejects further ephemeral registrations, and deregisters the instances that would end with the stream, also after
+     * a reconnect. Completes when a server has confirmed that.
+     */
+    public CompletableFuture<Void> close() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        closed = done;
+        if (servicesOfStream().isEmpty()) {
+            done.complete(null);
+            return done;
         }
+        long call = nextCall();
+        for (Registration registration : all.values()) {
+            setDesired(registration, null, call);
+            registration.isDeferred = false;
+        }
+        reconcile(all.values());
+        return done;
+    }
+
+    boolean isClosed() {
+        return closed != null;
     }
 
     /** What the program wants to be registered. */
@@ -187,6 +215,7 @@ public final class Registrations {
     void reconcile(Collection<Registration> registrations) {
         Session ready = session;
         Map<ServiceName, List<Registration>> missing = new LinkedHashMap<>();
+        Map<ServiceName, List<Registration>> ending = new LinkedHashMap<>();
         for (Registration registration : List.copyOf(registrations)) {
             if (unrepeated != null && registration.server != ServerState.UNKNOWN) {
                 unrepeated.remove(registration);
@@ -194,12 +223,20 @@ public final class Registrations {
             if (registration.isIdle()) {
                 all.remove(registration.id());
             } else if (ready != null && registration.isLeftOver()) {
-                removeLeftOver(ready, registration);
+                Registration.Id id = registration.id();
+                if (isClosed() && lifetime == Lifetime.CONNECTION) {
+                    ending.computeIfAbsent(id.service(), service -> new ArrayList<>())
+                            .add(registration);
+                } else {
+                    removeLeftOver(ready, ProtoMapper.deregister(id.service(), id.key()), List.of(registration));
+                }
             } else if (ready != null && registration.isMissing()) {
                 missing.computeIfAbsent(registration.id().service(), service -> new ArrayList<>())
                         .add(registration);
             }
         }
+        ending.forEach((service, each) ->
+                removeLeftOver(Objects.requireNonNull(ready), ProtoMapper.deregisterAll(service), each));
         missing.forEach((service, each) -> {
             for (int from = 0; from < each.size(); from += RESTORE_BATCH) {
                 restoreBatch(
@@ -215,14 +252,15 @@ public final class Registrations {
                     ClientMessage.newBuilder().setRegistrationsComplete(RegistrationsComplete.getDefaultInstance()),
                     reply -> {});
         }
+        if (closed != null && all.isEmpty()) {
+            closed.complete(null);
+        }
     }
 
-    private void removeLeftOver(Session ready, Registration registration) {
-        Registration.Id id = registration.id();
-        List<Registration> one = List.of(registration);
-        send(ready, ProtoMapper.deregister(id.service(), id.key()), ServerState.ABSENT, one, reply -> {
+    private void removeLeftOver(Session ready, ClientMessage.Builder request, List<Registration> leftOver) {
+        send(ready, request, ServerState.ABSENT, leftOver, reply -> {
             if (!isSuccess(ServerState.ABSENT, reply)) {
-                defer(one, reply);
+                defer(leftOver, reply);
             }
         });
     }

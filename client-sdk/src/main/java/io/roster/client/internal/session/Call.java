@@ -16,6 +16,7 @@ public abstract class Call<T> {
     private final String operation;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
     private long requestKey;
+    private long revision;
     private String lastError = "";
 
     /**
@@ -101,8 +102,14 @@ public abstract class Call<T> {
         return answer;
     }
 
+    /** The revision of the service that has the effect of this call; 0 if the server has named none. */
+    public final long revision() {
+        return revision;
+    }
+
     protected final void onReply(Reply reply) {
         if (isSuccess(reply)) {
+            revision = reply.getRevision();
             answer.complete(accepted(reply));
         } else if (reply.getCode() == Reply.Code.CODE_UNAVAILABLE) {
             // As from a server that is stopping. The call is sent again on the next session.

@@ -180,7 +180,8 @@ public final class Calls {
         }
     }
 
-    private static RosterException closed(Call<?> call) {
+    /** The failure of a call on a closed client. */
+    public static RosterException closed(Call<?> call) {
         return new RosterException(RosterException.Code.CLOSED, call.operation() + ": the client is closed");
     }
 }

@@ -44,6 +44,11 @@ public final class ProtoMapper {
                 .setDeregister(Deregister.newBuilder().setService(ref(service)).addInstances(message(key)));
     }
 
+    /** Deregisters all that this client has registered in a service. */
+    public static ClientMessage.Builder deregisterAll(ServiceName service) {
+        return ClientMessage.newBuilder().setDeregister(Deregister.newBuilder().setService(ref(service)));
+    }
+
     /** Deregisters a persistent instance. */
     public static ClientMessage.Builder deregisterPersistent(ServiceName service, InstanceKey key) {
         ClientMessage.Builder message = deregister(service, key);

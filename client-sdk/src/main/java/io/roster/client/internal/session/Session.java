@@ -109,6 +109,7 @@ public final class Session {
     private Hello hello = Hello.getDefaultInstance();
     private @Nullable Welcome welcome;
     private boolean isRetired;
+    private boolean hasReachedServer;
     private long awaitedId;
     private @Nullable Runnable whenAnswered;
 
@@ -154,6 +155,11 @@ public final class Session {
         return address;
     }
 
+    /** Whether a server had accepted the connection. Known once the session has ended. */
+    boolean hasReachedServer() {
+        return hasReachedServer;
+    }
+
     /** What the client has said about itself. */
     public Hello hello() {
         return hello;
@@ -189,6 +195,13 @@ public final class Session {
             return;
         }
         put(next, onReply);
+    }
+
+    /** Sends a receipt, unless the session no longer updates the lists. */
+    public void confirm(Receipt.Builder receipt) {
+        if (isInUse()) {
+            stream.send(ClientMessage.newBuilder().setReceipt(receipt).build());
+        }
     }
 
     /** Makes a unary call beside the stream. Exactly one of the callbacks is called, unless the session ends before. */
@@ -331,18 +344,9 @@ public final class Session {
         switch (message.getBodyCase()) {
             case WELCOME -> welcome = message.getWelcome();
             case REPLY -> onReply(message.getReply());
-            case SNAPSHOT, DIFF -> {
+            case SNAPSHOT, DIFF, RECEIPT_REQUEST -> {
                 if (!isRetired) {
                     owner.onPush(this, message);
-                }
-            }
-            case RECEIPT_REQUEST -> {
-                // A retired session no longer updates the lists.
-                if (!isRetired) {
-                    stream.send(ClientMessage.newBuilder()
-                            .setReceipt(Receipt.newBuilder()
-                                    .setNumber(message.getReceiptRequest().getNumber()))
-                            .build());
                 }
             }
             case SERVERS -> {
@@ -409,6 +413,7 @@ public final class Session {
             return;
         }
         state = State.ENDED;
+        hasReachedServer = welcome != null || retryAfterMs > 0 || channel.getState(false) == ConnectivityState.READY;
         cancelTimeout();
         unanswered.clear();
         login.close();

@@ -15,6 +15,6 @@ public interface SessionListener {
     /** A server has rejected the credentials, or has ended a session for a missing permission. */
     void onDenied();
 
-    /** The server has sent a snapshot or a diff of a subscribed service. */
+    /** The server has sent a snapshot or a diff of a subscribed service, or asks for a receipt. */
     void onPush(ServerMessage push);
 }

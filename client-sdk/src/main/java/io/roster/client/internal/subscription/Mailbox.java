@@ -3,6 +3,7 @@
 package io.roster.client.internal.subscription;
 
 import io.roster.client.internal.loop.EventLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ public abstract class Mailbox<T> implements Runnable {
     /** The client logs a warning when one call of a listener takes longer. */
     static final long SLOW_CALL_MS = 5_000;
 
+    /** The mailbox whose listener a thread is running, of any client. */
+    private static final ThreadLocal<Mailbox<?>> RUNNING = new ThreadLocal<>();
+
     private final Logger log = LoggerFactory.getLogger(getClass());
     private final Object subject;
     private final Object listener;
@@ -28,6 +32,15 @@ public abstract class Mailbox<T> implements Runnable {
     private boolean isScheduled;
     /** Guarded by this. */
     private boolean isClosed;
+
+    /** Guarded by this. Completes when the listener has returned with {@link #latest}, or with a newer value. */
+    private CompletableFuture<Void> ofLatest = new CompletableFuture<>();
+
+    /** Guarded by this. The same for the last value that was taken. */
+    private CompletableFuture<Void> ofTaken = CompletableFuture.allOf();
+
+    /** Guarded by this. */
+    private int excuses;
 
     /**
      * @param subject what the listener listens to, for logs
@@ -56,6 +69,35 @@ public abstract class Mailbox<T> implements Runnable {
     public final synchronized void close() {
         isClosed = true;
         latest = null;
+        ofLatest.complete(null);
+        ofTaken.complete(null);
+    }
+
+    /** The mailbox whose listener has called this method; null outside a listener. */
+    static @Nullable Mailbox<?> calling() {
+        return RUNNING.get();
+    }
+
+    /** Completes when the listener has returned with the newest value so far, or is closed or {@link #excuse}d. */
+    final synchronized CompletableFuture<Void> whenDelivered() {
+        if (isClosed || excuses > 0) {
+            return CompletableFuture.allOf();
+        }
+        return latest == null ? ofTaken : ofLatest;
+    }
+
+    /** Lets all values count as delivered until a deregistration ends, which the listener may be waiting for. */
+    final synchronized void excuse(CompletableFuture<?> deregistration) {
+        excuses++;
+        ofTaken.complete(null);
+        ofLatest.complete(null);
+        var unused = deregistration.whenComplete((done, failure) -> endExcuse());
+    }
+
+    private synchronized void endExcuse() {
+        if (--excuses == 0) {
+            ofLatest = new CompletableFuture<>();
+        }
     }
 
     @Override
@@ -65,6 +107,7 @@ public abstract class Mailbox<T> implements Runnable {
             deliverMeasured(value);
         }
         synchronized (this) {
+            ofTaken.complete(null);
             if (latest == null) {
                 isScheduled = false;
                 return;
@@ -76,17 +119,21 @@ public abstract class Mailbox<T> implements Runnable {
     private synchronized @Nullable T take() {
         T value = latest;
         latest = null;
+        ofTaken = ofLatest;
+        ofLatest = new CompletableFuture<>();
         return isClosed ? null : value;
     }
 
     @SuppressWarnings("CatchThrowable") // A failure of the listener must not stop its later events.
     private void deliverMeasured(T value) {
         EventLoop.Timer warning = loop.schedule(SLOW_CALL_MS, this::warnOfSlowCall);
+        RUNNING.set(this);
         try {
             deliver(value);
         } catch (Throwable e) {
             log.error("a listener of {} failed", subject, e);
         } finally {
+            RUNNING.remove();
             warning.cancel();
         }
     }

@@ -83,6 +83,11 @@ final class ServiceView {
                 : Have.newBuilder().setEpoch(keptEpoch).build();
     }
 
+    /** Whether the list has this revision of a server, or a later one. */
+    boolean has(long ofEpoch, long atLeast) {
+        return hasList && epoch == ofEpoch && revision >= atLeast;
+    }
+
     /** Another server has the same list under this epoch and revision. */
     void continueFrom(Have same) {
         epoch = same.getEpoch();

@@ -19,7 +19,10 @@ import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Snapshot;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,10 @@ final class Subscription {
     private final CacheKey<Snapshot> cacheKey;
     private final SnapshotParts parts = new SnapshotParts();
     private final List<ListenerMailbox> mailboxes = new ArrayList<>();
+
+    /** The client's own changes that the list does not have yet, with their revisions. */
+    private final IdentityHashMap<CompletableFuture<Void>, Long> unlisted = new IdentityHashMap<>(0);
+
     private ServiceView view;
     /** When the list was saved, as long as it is the one from the local cache. */
     private @Nullable Instant savedAt;
@@ -72,6 +79,32 @@ final class Subscription {
 
     boolean hasListeners() {
         return !mailboxes.isEmpty();
+    }
+
+    List<ListenerMailbox> mailboxes() {
+        return mailboxes;
+    }
+
+    /** Completes a future when the list has a revision of the present server, or when that server cannot send it. */
+    void whenListed(long revision, CompletableFuture<Void> listed) {
+        if (awaits(revision)) {
+            unlisted.put(listed, revision);
+            var unused = listed.thenRun(() -> unlisted.remove(listed));
+        } else {
+            listed.complete(null);
+        }
+    }
+
+    private boolean awaits(long revision) {
+        return session != null && retry == null && !view.has(session.welcome().getEpoch(), revision);
+    }
+
+    private void completeListed() {
+        Map.copyOf(unlisted).forEach((listed, revision) -> {
+            if (!awaits(revision)) {
+                listed.complete(null);
+            }
+        });
     }
 
     /** Adds a listener; returns false if there is an equal one. */
@@ -146,6 +179,7 @@ final class Subscription {
         parts.discard();
         cancelRetry();
         publish();
+        completeListed();
     }
 
     /** Ends the subscription; its listeners receive no more events. */
@@ -154,6 +188,7 @@ final class Subscription {
         mailboxes.forEach(ListenerMailbox::close);
         mailboxes.clear();
         cancelRetry();
+        completeListed();
     }
 
     /** The server has sent the list or a part of it. */
@@ -231,6 +266,7 @@ final class Subscription {
         savedAt = null;
         attempt = 0;
         publish();
+        completeListed();
     }
 
     /** Requests the full list: at once the first time, then with increasing delays. */

@@ -24,9 +24,13 @@ import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Snapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +53,7 @@ public final class Subscriptions {
     private final String namespace;
     private final Map<SubscriptionKey, Subscription> subscriptions = new ConcurrentHashMap<>();
     private @Nullable Session session;
+    private @Nullable ListReceipts receipts;
     private int listeners;
 
     /**
@@ -71,7 +76,7 @@ public final class Subscriptions {
     }
 
     public Call<Void> subscribe(SubscriptionKey key, ServiceListener listener) {
-        return calls.submit(new Subscribing(key, listener));
+        return calls.submit(new Subscribing(key, Objects.requireNonNull(listener, "listener")));
     }
 
     public Call<Void> unsubscribe(SubscriptionKey key, ServiceListener listener) {
@@ -93,6 +98,49 @@ public final class Subscriptions {
                 .toList();
     }
 
+    /**
+     * Completes like a change of a service, but not before the subscribed list has it. So the client reads its own
+     * writes. Any thread.
+     *
+     * @param timeoutMs after this time, only the change itself is awaited
+     */
+    public CompletableFuture<Void> whenListed(ServiceName service, Call<Void> change, long timeoutMs) {
+        Subscription subscription = subscriptions.get(new SubscriptionKey(service, View.ALL));
+        CompletableFuture<Void> listed = new CompletableFuture<>();
+        boolean waits = subscription != null
+                && loop.execute(() -> {
+                    EventLoop.Timer timeout = loop.schedule(timeoutMs, () -> listed.complete(null));
+                    var unused = change.answer()
+                            .thenCompose(applied -> {
+                                subscription.whenListed(change.revision(), listed);
+                                return listed;
+                            })
+                            .whenComplete((done, failure) -> timeout.cancel());
+                });
+        return waits ? change.answer().thenCompose(applied -> listed) : change.answer();
+    }
+
+    /**
+     * Keeps a deregistration from waiting for the listener that has started it, if one has. Any thread.
+     *
+     * @param services on an executor of the application, their listeners may be queued behind that one
+     */
+    public void excuseCallingListener(Set<ServiceName> services, CompletableFuture<?> deregistration) {
+        Mailbox<?> calling = Mailbox.calling();
+        if (calling == null) {
+            return;
+        }
+        calling.excuse(deregistration);
+        if (!(executor instanceof ListenerThreads)) {
+            loop.execute(() -> mailboxesOf(services).forEach(each -> each.excuse(deregistration)));
+        }
+    }
+
+    /** Ends the events for the listeners of these services. Their lists stay up to date. */
+    public void closeListeners(Set<ServiceName> services) {
+        mailboxesOf(services).forEach(Mailbox::close);
+    }
+
     /** Ends all subscriptions without a message to the server. */
     public void close() {
         subscriptions.values().forEach(Subscription::end);
@@ -102,6 +150,7 @@ public final class Subscriptions {
     /** Subscribes again on a new session. */
     public void resume(Session ready) {
         session = ready;
+        receipts = new ListReceipts(loop, ready, this::whenDelivered);
         for (Subscription subscription : subscriptions.values()) {
             if (subscription.isConfirmed()) {
                 subscription.resume(ready);
@@ -119,9 +168,11 @@ public final class Subscriptions {
         subscriptions.values().forEach(Subscription::onDenied);
     }
 
-    /** The server has sent a snapshot or a diff. */
+    /** The server has sent a snapshot or a diff, or asks for a receipt. */
     public void onPush(ServerMessage push) {
-        if (push.hasSnapshot()) {
+        if (push.hasReceiptRequest()) {
+            Objects.requireNonNull(receipts).onRequest(push.getReceiptRequest());
+        } else if (push.hasSnapshot()) {
             Snapshot snapshot = push.getSnapshot();
             Subscription subscription = find(snapshot.getService(), snapshot.getView());
             if (subscription != null) {
@@ -134,6 +185,18 @@ public final class Subscriptions {
                 subscription.onDiff(diff);
             }
         }
+    }
+
+    private CompletableFuture<Void> whenDelivered(ServiceRef service) {
+        return CompletableFuture.allOf(mailboxesOf(Set.of(ProtoMapper.service(service, namespace)))
+                .map(Mailbox::whenDelivered)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Stream<ListenerMailbox> mailboxesOf(Set<ServiceName> services) {
+        return subscriptions.entrySet().stream()
+                .filter(each -> services.contains(each.getKey().service()))
+                .flatMap(each -> each.getValue().mailboxes().stream());
     }
 
     private @Nullable Subscription find(ServiceRef service, io.roster.proto.v1.View view) {

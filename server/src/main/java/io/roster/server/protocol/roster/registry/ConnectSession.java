@@ -7,6 +7,7 @@ import io.roster.proto.v1.Deregister;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.InstanceRef;
 import io.roster.proto.v1.Query;
+import io.roster.proto.v1.Receipt;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
@@ -93,11 +94,7 @@ final class ConnectSession {
             case SUBSCRIBE -> within("subscribe", () -> subscribe(id, message.getSubscribe()));
             case UNSUBSCRIBE -> within("unsubscribe", () -> unsubscribe(id, message.getUnsubscribe()));
             case QUERY -> within("query", () -> query(id, message.getQuery()));
-            case RECEIPT ->
-                within("receipt", () -> {
-                    receipts.onReceipt(message.getReceipt().getNumber());
-                    outbox.onReceipt();
-                });
+            case RECEIPT -> within("receipt", () -> onReceipt(message.getReceipt()));
             case HELLO, REGISTER, BODY_NOT_SET ->
                 throw RegistryException.invalid(
                         "body", "none", "register, deregister, heartbeat, subscribe, unsubscribe, query or receipt");
@@ -210,6 +207,16 @@ final class ConnectSession {
         isComplete = true;
         replies.expect();
         parts.registry().complete(client, () -> replies.complete(() -> replies.ok(id, 0)));
+    }
+
+    private void onReceipt(Receipt receipt) {
+        if (receipt.hasService()) {
+            ServiceName service = parts.decoder().service(receipt.getService(), defaultNamespace);
+            receipts.onReceipt(receipt.getNumber(), service, receipt.getDelayed());
+        } else {
+            receipts.onReceipt(receipt.getNumber());
+        }
+        outbox.onReceipt();
     }
 
     private void heartbeat(long id) {
