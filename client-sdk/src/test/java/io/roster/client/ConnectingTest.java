@@ -263,7 +263,7 @@ final class ConnectingTest {
                         .setGoAway(GoAway.newBuilder().setReason(GoAway.Reason.REASON_BALANCE)));
         network.advance(60_000);
 
-        assertThat(network.tried).extracting(Object::toString).containsExactly("a:1", "b:1");
+        assertThat(network.tried).extracting(Object::toString).containsExactly("a:1", "a:1", "b:1");
         assertThat(client.serverStatus().state()).isEqualTo(ServerStatus.State.CONNECTED);
     }
 

@@ -70,14 +70,14 @@ final class ResumingTest {
     }
 
     @Test
-    void onGoAwayTheClientOpensANewSession() {
+    void onGoAwayTheClientNamesTheServerThatItIsLeaving() {
         server.stream().goAway(0);
         network.run();
         network.advanceToReconnect();
-        assertThat(server.streams).hasSize(2);
-        assertThat(hello().getSession()).isEqualTo(ByteString.EMPTY);
-        network.advance(Connector.MOVE_MS);
-        assertThat(server.streams.get(0).isHalfClosed).isTrue();
+
+        assertThat(hello().getSession()).isEqualTo(SESSION);
+        assertThat(hello().getLeavingServerId()).isEqualTo(server.welcome.getServerId());
+        assertThat(server.streams.get(0).isHalfClosed).isFalse();
     }
 
     @Test

@@ -4,7 +4,6 @@ package io.roster.client.internal.session;
 
 import com.google.protobuf.ByteString;
 import io.roster.client.ServerStatus;
-import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Deregister;
@@ -15,6 +14,7 @@ import io.roster.proto.v1.Welcome;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,11 @@ import org.slf4j.LoggerFactory;
  *                    candidate --ready--> current
  * </pre>
  *
- * All state belongs to the loop; any thread may read {@link #status}.
+ * <p>The given addresses take turns, and none is skipped, because one address may lead to many servers. Once each has
+ * failed, the {@link LearnedServers} are searched beside further attempts. There is only one candidate at a time: two
+ * handshakes would take the session from each other.
+ *
+ * <p>All state belongs to the loop; any thread may read {@link #status}.
  */
 public final class Connector implements Session.Owner {
     private static final Logger log = LoggerFactory.getLogger(Connector.class);
@@ -50,13 +54,8 @@ public final class Connector implements Session.Owner {
     /** While its server has no quorum, the client tries another one after a random part of this time. */
     public static final long QUORUM_SEARCH_MS = 4_000;
 
-    /** The id that a server has given to a session. The client can resume the session there. */
-    private record SessionId(ServerAddress address, ByteString id) {
-        @Override
-        public String toString() {
-            return "a session at " + address;
-        }
-    }
+    /** How long the last of the given addresses may take before the client looks for other members too. */
+    private static final long HEAD_START_MS = 1_000;
 
     /**
      * Where a client connects, and as whom.
@@ -67,9 +66,9 @@ public final class Connector implements Session.Owner {
 
     private final EventLoop loop;
     private final Target target;
-    private final ServerAddresses addresses;
+    private final LearnedServers learned;
     private final RandomGenerator random;
-    private final Backoff backoff;
+    private final ReconnectDelays delays;
     private final SessionListener listener;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -79,15 +78,18 @@ public final class Connector implements Session.Owner {
     private @Nullable Session leaving;
 
     private EventLoop.@Nullable Timer retry;
-    /** Resets the number of attempts when a session has lasted, not before: a server may end every session at once. */
-    private EventLoop.@Nullable Timer steady;
 
-    private @Nullable SessionId last;
+    /** The secret with which the client resumes its session; null before the first one. */
+    private @Nullable ByteString sessionId;
 
     /** Counts attempts, not successes: a paused server may read a Hello long after the client has given it up. */
     private int sessionNumber = 1;
 
-    private int attempt;
+    private int nextGiven;
+
+    /** The attempts at given addresses since a session has begun or ended. */
+    private long givenAttempts;
+
     private boolean isClosing;
 
     /** Whether the last attempt to open a session has failed. */
@@ -108,8 +110,9 @@ public final class Connector implements Session.Owner {
         this.target = target;
         this.random = random;
         this.listener = listener;
-        addresses = new ServerAddresses(target.servers(), random);
-        backoff = new Backoff(RECONNECT_FIRST_MS, RECONNECT_MAX_MS, random);
+        nextGiven = random.nextInt(target.servers().size());
+        learned = new LearnedServers(loop, target, random, this::openLearned);
+        delays = new ReconnectDelays(loop, random);
     }
 
     /** Any thread. */
@@ -121,48 +124,61 @@ public final class Connector implements Session.Owner {
     public void connect() {
         assert loop.inLoop();
         retry = null;
-        open(false);
+        openGiven();
     }
 
-    private void open(boolean needsQuorum) {
+    private void openGiven() {
         if (isClosing || candidate != null) {
             return;
         }
-        ServerAddress address = addresses.next();
-        if (current != null && address.equals(current.address())) {
-            address = addresses.next();
+        ServerAddress address = target.servers().get(nextGiven);
+        nextGiven = (nextGiven + 1) % target.servers().size();
+        givenAttempts++;
+        searchIfAllGivenWereTried(HEAD_START_MS);
+        openCandidate(address, target.channels());
+    }
+
+    private void searchIfAllGivenWereTried(long delayMs) {
+        if (!isClosing && givenAttempts >= target.servers().size()) {
+            learned.searchAfter(delayMs);
         }
+    }
+
+    private void openLearned() {
+        LearnedServers.Contact found = candidate == null ? learned.take() : null;
+        if (found != null) {
+            openCandidate(found.address(), address -> found.channel());
+        }
+    }
+
+    private void openCandidate(ServerAddress address, ChannelFactory channels) {
         lastAddress = address.toString();
         updateStatus();
         try {
-            candidate = new Session(loop, address, target.channels().open(address), target.identity(), this);
-            candidate.open(
-                    helloTo(address)
-                            .setFollowsQuorum(true)
-                            .setNeedsQuorum(needsQuorum)
-                            .build(),
-                    hasFailed);
+            candidate = new Session(loop, address, channels.open(address), target.identity(), this);
+            candidate.open(nextHello(), hasFailed);
         } catch (RuntimeException e) {
             log.warn("cannot connect to {}", address, e);
             candidate = null;
             lastError = "cannot connect to " + address + ": " + e.getMessage();
-            retryLater(0);
+            retryLater(() -> delays.afterEnd(0));
         }
     }
 
-    /**
-     * A new session continues the last one, also at another server of the cluster. Only a session that still exists at the same
-     * server is left alone: it would end before the new one is ready.
-     */
-    private Hello.Builder helloTo(ServerAddress address) {
-        if (last == null) {
-            return target.hello().toBuilder();
+    private boolean isGiven(Session session) {
+        return target.servers().contains(session.address());
+    }
+
+    /** A new session continues the last one, at whichever server of the cluster its address leads to. */
+    private Hello nextHello() {
+        Hello.Builder hello = target.hello().toBuilder().setFollowsQuorum(true);
+        if (sessionId != null) {
+            hello.setWasConnected(true).setSession(sessionId).setSessionNumber(++sessionNumber);
         }
-        boolean isSameServer = last.address().equals(address);
-        Hello.Builder hello = target.hello().toBuilder().setWasConnected(!isSameServer || current != null);
-        return current != null && isSameServer
-                ? hello
-                : hello.setSession(last.id()).setSessionNumber(++sessionNumber);
+        if (current != null) {
+            hello.setLeavingServerId(current.welcome().getServerId()).setNeedsQuorum(mayStay && quorumSearch != null);
+        }
+        return hello.build();
     }
 
     /** Ends all sessions. The future completes when their streams have ended, after {@link Session#LEAVE_TIMEOUT_MS} at the latest. */
@@ -171,7 +187,8 @@ public final class Connector implements Session.Owner {
         isClosing = true;
         cancel(retry);
         endQuorumSearch();
-        cancel(steady);
+        delays.close();
+        learned.endSearch();
         for (Session session : open(candidate, leaving, current)) {
             session.leave();
         }
@@ -188,16 +205,23 @@ public final class Connector implements Session.Owner {
         hasFailed = false;
         endQuorumSearch();
         Welcome welcome = session.welcome();
-        last = new SessionId(session.address(), welcome.getSession());
-        addresses.connected(welcome.getServersList());
+        sessionId = welcome.getSession();
+        givenAttempts = 0;
+        cancel(retry);
+        retry = null;
+        learned.endSearch();
+        learned.learn(welcome.getServersList(), session.address());
+        if (isGiven(session) && welcome.getServerId().equals(session.hello().getLeavingServerId())) {
+            // A server before 0.7 takes back the client that it has sent away.
+            learned.searchAfter(0);
+        }
         log.info(
                 "{} to {} (server {}, client {})",
                 welcome.getResumed() ? "reconnected" : "connected",
                 session.address(),
                 welcome.getServerId(),
                 welcome.getClientId());
-        cancel(steady);
-        steady = loop.schedule(RECONNECT_MAX_MS, () -> attempt = 0);
+        delays.onConnected(welcome.getGracePeriodMs());
         updateStatus();
         if (old != null) {
             old.retire();
@@ -218,7 +242,7 @@ public final class Connector implements Session.Owner {
     @Override
     public void onServers(Session session, List<String> servers) {
         if (session == current) {
-            addresses.learn(servers);
+            learned.learn(servers, session.address());
         }
     }
 
@@ -232,6 +256,8 @@ public final class Connector implements Session.Owner {
             log.warn(
                     "{} has no quorum, so its data may be stale; looking for a server that has one", session.address());
             searchQuorumLater();
+        } else if (mayStay) {
+            learned.endSearch();
         }
     }
 
@@ -241,14 +267,9 @@ public final class Connector implements Session.Owner {
             searchQuorumLater();
             if (retry == null && candidate == null) {
                 mayStay = true;
-                open(true);
+                openGiven();
             }
         });
-    }
-
-    /** Whether the server has said that it has no quorum. */
-    public boolean lacksQuorum() {
-        return quorumSearch != null;
     }
 
     private void endQuorumSearch() {
@@ -258,14 +279,19 @@ public final class Connector implements Session.Owner {
 
     @Override
     public void onGoAway(Session session, GoAway goAway) {
-        if (session != current || isClosing || retry != null || candidate != null) {
+        if (session != current || isClosing) {
+            return;
+        }
+        mayStay = goAway.getReason() == GoAway.Reason.REASON_BALANCE;
+        if (retry != null || candidate != null) {
             return;
         }
         lastError = session.address() + " asked the client to reconnect (" + goAway.getReason() + "): "
                 + goAway.getMessage();
         log.info("{}", lastError);
-        mayStay = goAway.getReason() == GoAway.Reason.REASON_BALANCE;
-        retry = loop.schedule(leaveDelayMs(goAway), this::connect);
+        boolean knowsAnother = target.servers().size() > 1 || !learned.isEmpty();
+        retry = loop.schedule(
+                knowsAnother ? delays.beforeMove() : delays.beforeReturn(goAway.getReconnectDelayMs()), this::connect);
     }
 
     @Override
@@ -281,18 +307,6 @@ public final class Connector implements Session.Owner {
         }
     }
 
-    /**
-     * The client connects to another server at once, unless the servers send it to each other repeatedly. To the only server it
-     * returns after the delay that the server asks for.
-     */
-    private long leaveDelayMs(GoAway goAway) {
-        if (addresses.haveAnother()) {
-            return attempt++ == 0 ? 0 : backoff.delayMs(attempt);
-        }
-        long requestedMs = Math.min(Math.max(goAway.getReconnectDelayMs(), 0), Backoff.MAX_REQUESTED_MS);
-        return requestedMs + random.nextLong(requestedMs / 2 + 1) + backoff.delayMs(attempt++);
-    }
-
     @Override
     public void onEnd(Session session, String cause, long retryAfterMs) {
         boolean isInUse = session == current || session == candidate;
@@ -304,12 +318,15 @@ public final class Connector implements Session.Owner {
             log.info("{}", error);
             current = null;
             endQuorumSearch();
-            addresses.lost();
+            givenAttempts = 0;
             listener.onLost();
         } else if (session == candidate) {
             logFailedAttempt(error);
             hasFailed = true;
             candidate = null;
+            if (isGiven(session)) {
+                searchIfAllGivenWereTried(0);
+            }
         } else if (session == leaving) {
             leaving = null;
         }
@@ -318,15 +335,18 @@ public final class Connector implements Session.Owner {
         }
         if (isClosing) {
             completeIfClosed();
-        } else if (isInUse && !(mayStay && current != null)) {
-            retryLater(addresses.haveAnother() ? 0 : retryAfterMs);
+        } else if (isInUse) {
+            openLearned();
+            // A server's request for a delay does not hold for other addresses.
+            long requestedMs = target.servers().equals(List.of(session.address())) ? retryAfterMs : 0;
+            retryLater(() -> session.hasReachedServer() ? delays.afterEnd(requestedMs) : delays.afterUnreachable());
         }
         updateStatus();
     }
 
     /** Logs the first of several failed attempts at info, so that a wrong address or certificate is visible. */
     private void logFailedAttempt(String error) {
-        if (attempt == 0 && !isClosing && quorumSearch == null) {
+        if (delays.isFirstAttempt() && !isClosing && quorumSearch == null) {
             log.info("{}; trying again", error);
         } else {
             log.debug("{}", error);
@@ -349,10 +369,9 @@ public final class Connector implements Session.Owner {
         loop.schedule(Session.CONNECT_TIMEOUT_MS, old::leave);
     }
 
-    private void retryLater(long requestedMs) {
-        cancel(steady);
-        if (candidate == null && retry == null) {
-            retry = loop.schedule(backoff.delayMs(attempt++, requestedMs), this::connect);
+    private void retryLater(LongSupplier delayMs) {
+        if (candidate == null && retry == null && !(mayStay && current != null)) {
+            retry = loop.schedule(delayMs.getAsLong(), this::connect);
         }
     }
 

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.client.RosterException;
-import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,20 +52,5 @@ final class ServerAddressTest {
         assertThatThrownBy(() -> ServerAddress.parse(text))
                 .isInstanceOf(RosterException.class)
                 .hasMessageContaining("server: " + text + " (expected: host:port");
-    }
-
-    @Test
-    void serversAreUsedInTurn() {
-        List<ServerAddress> three = List.of(at(1), at(2), at(3));
-
-        ServerAddresses addresses = new ServerAddresses(three, new Random(1));
-
-        assertThat(List.of(addresses.next(), addresses.next(), addresses.next()))
-                .containsExactlyInAnyOrderElementsOf(three);
-        assertThat(addresses.haveAnother()).isTrue();
-    }
-
-    private static ServerAddress at(int port) {
-        return new ServerAddress("localhost", port);
     }
 }

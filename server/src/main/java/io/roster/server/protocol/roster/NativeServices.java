@@ -205,4 +205,9 @@ public final class NativeServices implements Protocol {
             TimeUnit.MILLISECONDS.sleep(STEP_MS);
         }
     }
+
+    @Override
+    public boolean awaitsLeavingClients() {
+        return streams.isAnySeekingServer();
+    }
 }

@@ -31,6 +31,11 @@ public final class OpenStreams {
             return false;
         }
 
+        /** Whether its client was asked to leave, and is still looking for another server. */
+        default boolean isSeekingServer() {
+            return false;
+        }
+
         /** The servers of the cluster to which the client can connect have changed. */
         default void announce() {}
 
@@ -101,6 +106,10 @@ public final class OpenStreams {
             asked += stream.askToLeave(reason) ? 1 : 0;
         }
         return asked;
+    }
+
+    public boolean isAnySeekingServer() {
+        return open.stream().anyMatch(OpenStream::isSeekingServer);
     }
 
     public void announce() {

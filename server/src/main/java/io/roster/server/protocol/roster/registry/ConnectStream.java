@@ -71,12 +71,12 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     private boolean isLeaving;
 
     /** Whether another server has taken the client over. */
-    private boolean isMoving;
+    private volatile boolean isMoving;
 
     private boolean isHalfClosed;
 
     /** What the client was told about the quorum; null if it does not follow that. */
-    private @Nullable Boolean toldQuorum;
+    private volatile @Nullable Boolean toldQuorum;
 
     ConnectStream(ConnectParts parts, ServerCall<?, Object> call) {
         super(call, parts.fanouts().here(), parts.limits());
@@ -320,6 +320,12 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             }
         });
         return true;
+    }
+
+    /** Only a client that follows the quorum is known to change servers by itself. */
+    @Override
+    public boolean isSeekingServer() {
+        return isAskedToLeave.get() && toldQuorum != null && !isMoving;
     }
 
     @Override

@@ -71,6 +71,9 @@ final class Handshake {
                 && (parts.members().readIndex().mayBeStale() || parts.members().isIsolated())) {
             throw RegistryException.unavailable("this member has no quorum");
         }
+        if (hello.getLeavingServerId().equals(parts.identity().serverId())) {
+            throw RegistryException.unavailable("this is the server that the client is leaving");
+        }
         try {
             check(hello);
             String namespace = hello.getNamespace().isEmpty()
