@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses instances of one service by smooth weighted round robin (nginx, ngx_http_upstream_round_robin.c): each choice adds to
  * every candidate's credit its weight, takes the candidate with the highest credit and subtracts the sum of all weights from it.
- * Over time each instance is chosen as often as its weight says, evenly spread. Any thread.
+ * Over time each instance is chosen as often as its weight says, evenly spread. The first choice is random, by weight, so that
+ * new clients do not all begin with the same instance. Any thread.
  */
 final class Balancer {
     private static final class Candidate {
@@ -28,8 +29,17 @@ final class Balancer {
         }
     }
 
+    private final double start;
     private @Nullable InstanceList latest;
     private List<Candidate> candidates = List.of();
+
+    /** The position of the first choice, from which ties are broken; negative before that choice. */
+    private int first = -1;
+
+    /** @param start a random number from 0 to below 1, which decides the first choice */
+    Balancer(double start) {
+        this.start = start;
+    }
 
     /** The next healthy instance of a list; empty if there is none. */
     @SuppressWarnings("ReferenceEquality") // An equal list only means that the candidates are made again.
@@ -38,20 +48,37 @@ final class Balancer {
             candidates = candidates(list);
             latest = list;
         }
-        Candidate best = null;
+        if (candidates.isEmpty()) {
+            return Optional.empty();
+        }
         double total = 0;
         for (Candidate candidate : candidates) {
             candidate.credit += candidate.instance.weight();
             total += candidate.instance.weight();
-            if (best == null || candidate.credit > best.credit) {
+        }
+        Candidate chosen = first < 0 ? chooseFirst(total) : withHighestCredit();
+        chosen.credit -= total;
+        return Optional.of(chosen.instance);
+    }
+
+    private Candidate chooseFirst(double totalWeight) {
+        double remaining = start * totalWeight;
+        do {
+            first++;
+            remaining -= candidates.get(first).instance.weight();
+        } while (remaining >= 0 && first < candidates.size() - 1);
+        return candidates.get(first);
+    }
+
+    private Candidate withHighestCredit() {
+        Candidate best = candidates.get(first % candidates.size());
+        for (int i = 1; i < candidates.size(); i++) {
+            Candidate candidate = candidates.get((first + i) % candidates.size());
+            if (candidate.credit > best.credit) {
                 best = candidate;
             }
         }
-        if (best == null) {
-            return Optional.empty();
-        }
-        best.credit -= total;
-        return Optional.of(best.instance);
+        return best;
     }
 
     /** Instances that stay keep their credit, so that a change of the list does not restart the round. */

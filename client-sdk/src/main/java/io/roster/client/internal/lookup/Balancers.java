@@ -8,6 +8,7 @@ import io.roster.client.ServiceName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** One {@link Balancer} for each service from which an instance was chosen. Any thread. */
 public final class Balancers {
@@ -21,6 +22,9 @@ public final class Balancers {
         if (balancers.size() >= MAX && !balancers.containsKey(service)) {
             balancers.clear();
         }
-        return balancers.computeIfAbsent(service, any -> new Balancer()).next(list);
+        return balancers
+                .computeIfAbsent(
+                        service, any -> new Balancer(ThreadLocalRandom.current().nextDouble()))
+                .next(list);
     }
 }

@@ -6,13 +6,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.Instance;
 import io.roster.client.InstanceList;
+import io.roster.client.ServiceName;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class BalancerTest {
-    private final Balancer balancer = new Balancer();
+    private Balancer balancer = new Balancer(0);
+
+    @Test
+    void newClientsBeginWithDifferentInstances() {
+        InstanceList list = of(weighted(1, 1), weighted(2, 1), weighted(3, 1));
+
+        assertThat(IntStream.range(0, 200)
+                        .map(any -> new Balancers()
+                                .next(ServiceName.of("shop", "pay"), list)
+                                .orElseThrow()
+                                .port()))
+                .contains(1, 2, 3);
+    }
+
+    @Test
+    void theFirstChoiceFollowsTheWeightsAndEveryRoundIsExact() {
+        InstanceList list = of(weighted(1, 1), weighted(2, 4), weighted(3, 2));
+        List<Integer> round = List.of(1, 2, 2, 2, 2, 3, 3);
+        for (int i = 0; i < 7; i++) {
+            balancer = new Balancer((i + 0.5) / 7);
+
+            assertThat(picks(7, list)).startsWith(round.get(i)).containsExactlyInAnyOrderElementsOf(round);
+            assertThat(picks(7, list)).containsExactlyInAnyOrderElementsOf(round);
+        }
+    }
+
+    @Test
+    void theRotationContinuesFromTheFirstChoice() {
+        balancer = new Balancer(0.5);
+
+        assertThat(balancer.next(of())).isEmpty();
+        assertThat(picks(6, of(weighted(1, 1), weighted(2, 1), weighted(3, 1)))).containsExactly(2, 3, 1, 2, 3, 1);
+        assertThat(picks(1, of(weighted(1, 1)))).containsExactly(1);
+    }
 
     @Test
     void picksInstancesInProportionToTheirWeights() {
