@@ -53,6 +53,7 @@ export default {
   REACHABLE_AT_CLIENT: '服务器无法连接此地址，但可以连接其客户端来源主机上的 {0}',
   ADDRESS_DIFFERS: '其客户端从 {0} 连接；如果消费者无法访问 {1}，前者很可能是正确的地址',
   ADDRESS_WILDCARD: '{0} 是通配地址，消费者无法访问；请注册其主机的地址',
+  ADDRESS_UNUSABLE: '{0} 不是某台主机的 IP 地址或主机名，消费者无法访问；请更正注册的地址',
   ADDRESS_SHARED: '{0} 个实例经由 {1} 注册，该地址很可能是代理或 NAT；只要消费者能访问这些实例，就无需更正',
   BUG_EARLIER_INSTANCE: '重连后可能注册较早的实例，而不是最新的实例',
   BUG_NO_RETRY: '重连后注册失败时不会重试',

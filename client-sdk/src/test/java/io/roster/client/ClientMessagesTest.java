@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.roster.client.RosterException.Code;
 import io.roster.proto.v1.ClientMessage.BodyCase;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,34 @@ final class ClientMessagesTest {
         }
 
         assertThat(server.stream().received(BodyCase.REGISTER)).hasSize(4);
+    }
+
+    @Test
+    void onlyAnAddressThatNoConsumerCanUseIsRegisteredWithAWarning() {
+        List<String> unusable = List.of(
+                "0.0.0.0",
+                "::",
+                "[::]",
+                "::ffff:0.0.0.0",
+                "localhost/127.0.0.1",
+                "/127.0.0.7",
+                "${POD_IP}",
+                "$(POD_IP)",
+                "%HOST%",
+                "127.0.0.256",
+                "224.0.0.1",
+                "[FF02::1]",
+                "255.255.255.255");
+        List<String> usable =
+                List.of("127.0.0.1", "[::1]", "::ffff:127.0.0.1", "fe80::1%eth0", "ff::1", "shop_pay", "224.pay.test.");
+        Stream.concat(unusable.stream(), usable.stream())
+                .forEach(ip -> network.answer(client.registerInstanceAsync("pay", Instance.of(ip, 80))));
+
+        assertThat(server.stream().received(BodyCase.REGISTER)).hasSize(unusable.size() + usable.size());
+        assertThat(log.list)
+                .filteredOn(event -> event.getLevel().equals(Level.WARN))
+                .map(event -> event.getArgumentArray()[0])
+                .isEqualTo(unusable);
     }
 
     @Test

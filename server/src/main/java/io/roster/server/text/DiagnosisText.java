@@ -61,6 +61,8 @@ public enum DiagnosisText implements Template {
     ADDRESS_DIFFERS(
             "its client connects from {0}; if consumers cannot reach {1}, the client's address is probably the right one"),
     ADDRESS_WILDCARD("{0} is a wildcard address, which consumers cannot reach; register the address of its host"),
+    ADDRESS_UNUSABLE(
+            "{0} is not the IP address or name of a host, so consumers cannot reach it; correct the registration"),
     ADDRESS_SHARED(
             "{0} instances are registered through {1}, probably a proxy or NAT; they need no correction if consumers can reach them"),
     BUG_EARLIER_INSTANCE("after a reconnect it may register an earlier instance instead of the last one"),

@@ -4,6 +4,7 @@ package io.roster.server.text;
 
 import java.net.InetAddress;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * only on the machine that wrote it. No name server is asked, so a name never equals an address. Immutable.
  */
 public final class Host {
+
+    private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)[\\p{L}\\w.-]+");
 
     private final String canonical;
 
@@ -55,6 +58,15 @@ public final class Host {
     public static boolean isWildcard(String spelling) {
         String host = canonical(spelling);
         return host.equals("0.0.0.0") || host.equals("0:0:0:0:0:0:0:0");
+    }
+
+    /** Whether no connection can lead to it: a wildcard, multicast or broadcast address, or neither an address nor a name. */
+    public static boolean isUnusable(String spelling) {
+        InetAddress address = address(spelling);
+        if (address == null) {
+            return !NAME.matcher(withoutBrackets(spelling)).matches();
+        }
+        return address.isAnyLocalAddress() || address.isMulticastAddress() || same(spelling, "255.255.255.255");
     }
 
     static String withoutBrackets(String spelling) {

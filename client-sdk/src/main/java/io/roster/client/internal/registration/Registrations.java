@@ -107,13 +107,12 @@ public final class Registrations {
                         "ip: " + instance.ip()
                                 + " (expected: an IP address or a host name, without a port or a scheme)"));
             }
-            if (instance.port() == 0) {
-                log.warn(
-                        "registering {} in {} with port 0, which consumers cannot connect to;"
-                                + " register the port that the application listens on",
-                        instance.ip(),
-                        service);
-            }
+            AddressChecker.problem(instance)
+                    .ifPresent(problem -> log.warn(
+                            "registering {} in {}, although consumers cannot connect to it: {}",
+                            instance.ip(),
+                            service,
+                            problem));
         }
         if (instances.stream().anyMatch(instance -> !instance.ephemeral())) {
             return calls.submit(

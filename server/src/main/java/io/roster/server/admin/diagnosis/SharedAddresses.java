@@ -50,7 +50,7 @@ final class SharedAddresses {
         withText(shared, DiagnosisText.ADDRESS_SHARED.of(different.size(), shared.getConnectedFrom()));
         Stream<AddressProblem.Builder> unreachable = problems.stream()
                 .filter(AddressProblem::getUnreachable)
-                .map(each -> Host.isWildcard(each.getInstance().getIp())
+                .map(each -> Host.isUnusable(each.getInstance().getIp())
                         ? each.toBuilder()
                         : withText(each.toBuilder(), DiagnosisText.ADDRESS_UNREACHABLE.of()));
         return Stream.concat(unreachable, Stream.of(shared))

@@ -33,7 +33,7 @@ import org.slf4j.event.Level;
 
 /**
  * Finds registered addresses that are probably wrong, from the results of {@link FirstConnections}: those that accept no connection,
- * and those that differ from the address of their client. A wildcard address needs no such result. Thread: any.
+ * and those that differ from the address of their client. An unusable address needs no such result. Thread: any.
  */
 public final class AddressDoctor {
 
@@ -137,7 +137,7 @@ public final class AddressDoctor {
         return table.size() < MAX_CLIENTS;
     }
 
-    /** Connects to the unreachable addresses again; then returns all wildcard addresses and the {@link #problems}. */
+    /** Connects to the unreachable addresses again; then returns all unusable addresses and the {@link #problems}. */
     public CompletableFuture<List<AddressProblem>> checkAgain() {
         List<CompletableFuture<Boolean>> all = new ArrayList<>();
         unreachable.keySet().removeIf(client -> client.registrationCount() == 0);
@@ -150,16 +150,16 @@ public final class AddressDoctor {
                     .thenCompose(done -> onResults(client, unanswered, false))
                     .thenApply(done -> true));
         });
-        CompletableFuture<List<AddressProblem>> wildcards = ScannedService.scan(
+        CompletableFuture<List<AddressProblem>> unusable = ScannedService.scan(
                 registry,
                 (service, found) -> service.claims().stream()
                         .filter(claim -> !claim.isRemote())
-                        .map(AddressDoctor::wildcard)
+                        .map(AddressDoctor::unusable)
                         .filter(Objects::nonNull)
                         .forEach(found));
         return Futures.all(all)
                 .thenCombine(
-                        wildcards,
+                        unusable,
                         (done, found) -> Stream.concat(found.stream().sorted(ORDER), problems().stream())
                                 .distinct()
                                 .toList());
@@ -183,7 +183,7 @@ public final class AddressDoctor {
                         .toList();
     }
 
-    /** The problem of a registration, or null. Of another server's, only a wildcard address is known. */
+    /** The problem of a registration, or null. Of another server's, only an unusable address is known. */
     public @Nullable AddressProblem of(Registration claim) {
         AddressProblem problem = find(claim);
         if (problem == null || !isShared(problem)) {
@@ -205,22 +205,22 @@ public final class AddressDoctor {
                         && !unreachable.containsKey(other.getKey()));
     }
 
-    /** Address rules correct only the ephemeral instances of this server's own clients. */
-    private static @Nullable AddressProblem wildcard(Registration claim) {
+    /** See {@link Host#isUnusable}. An address rule is suggested only for wildcards in the ephemeral instances of this server's own clients. */
+    private static @Nullable AddressProblem unusable(Registration claim) {
         InstanceKey key = claim.instance().key();
-        if (key.port() == 0 || !Host.isWildcard(key.ip())) {
+        if (key.port() == 0 || !Host.isUnusable(key.ip())) {
             return null;
         }
-        String host = claim.isOwn() && !MigrationMarks.isCopy(claim.instance())
+        String host = Host.isWildcard(key.ip()) && claim.isOwn() && !MigrationMarks.isCopy(claim.instance())
                 ? claim.client().info().host()
                 : "";
         return new AddressProblem(claim.service(), key, true, host, host);
     }
 
     private @Nullable AddressProblem find(Registration claim) {
-        AddressProblem wildcard = wildcard(claim);
-        if (wildcard != null) {
-            return wildcard;
+        AddressProblem unusable = unusable(claim);
+        if (unusable != null) {
+            return unusable;
         }
         InstanceKey key = claim.instance().key();
         // Consumers of Dubbo register the port 0.

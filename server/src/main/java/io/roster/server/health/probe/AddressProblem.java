@@ -12,7 +12,7 @@ import io.roster.server.text.Text;
 /**
  * A registered address that is probably wrong.
  *
- * @param isUnreachable whether it is a wildcard or has accepted no connection; otherwise it only differs from {@code
+ * @param isUnreachable whether it is unusable or has accepted no connection; otherwise it only differs from {@code
  *     connectedFrom}
  * @param connectedFrom the IP address from which its client connects; empty if it has no client here
  * @param likely the address that is probably the right one, or empty
@@ -29,6 +29,8 @@ public record AddressProblem(
     public Sentence sentence() {
         if (Host.isWildcard(instance.ip())) {
             return DiagnosisText.ADDRESS_WILDCARD.of(instance.ip());
+        } else if (Host.isUnusable(instance.ip())) {
+            return DiagnosisText.ADDRESS_UNUSABLE.of(instance.ip());
         } else if (!isUnreachable) {
             return DiagnosisText.ADDRESS_DIFFERS.of(connectedFrom, instance.ip());
         }

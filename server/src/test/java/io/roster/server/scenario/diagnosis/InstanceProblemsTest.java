@@ -63,6 +63,22 @@ class InstanceProblemsTest extends Sites {
                 .hasSize(1));
     }
 
+    @Test
+    void anAddressThatNamesNoHostIsAProblem() throws IOException {
+        Site site = site("one");
+        List<String> unusable =
+                List.of("localhost/127.0.0.1", "/127.0.0.7", "${POD_IP}", "$(POD_IP)", "%HOST%", "127.0.0.256");
+        unusable.forEach(ip -> site.register("pay", Site.instance(80).setIp(ip)));
+        site.register("pay", Site.instance(80).setIp("localhost"));
+
+        String problem = "is not the IP address or name of a host";
+        assertThat(problems(site))
+                .filteredOn(each -> each.getText().contains(problem))
+                .map(each -> each.getInstance().getIp())
+                .containsExactlyInAnyOrderElementsOf(unusable);
+        assertThat(site.roster("explain", "pay", "[localhost/127.0.0.1]:80")).contains(problem);
+    }
+
     private static List<AddressProblem> problems(Site site) {
         return site.diagnosis()
                 .checkAddresses(CheckAddressesRequest.getDefaultInstance())
