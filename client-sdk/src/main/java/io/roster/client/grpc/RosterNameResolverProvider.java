@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code healthy=false}: includes unhealthy instances
  * </ul>
  *
+ * <p>If an instance has the metadata entry {@code gRPC_port}, calls go to that port.
+ *
  * <p>An instance can provide a gRPC service config for all consumers, as JSON in its metadata entry
  * {@code grpc.service-config}. If several do, that of the first instance in the list applies. Thread-safe.
  */

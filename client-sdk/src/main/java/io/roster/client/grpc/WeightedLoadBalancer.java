@@ -28,6 +28,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
     @EquivalentAddressGroup.Attr
     static final Attributes.Key<String> CLUSTER = Attributes.Key.create("io.roster.client.grpc.cluster");
 
+    /** The host of an instance that is missing from the addresses, because it does not resolve. */
+    static final Attributes.Key<String> UNKNOWN_HOST = Attributes.Key.create("io.roster.client.grpc.unknownHost");
+
     private static final Status NO_INSTANCES = Status.UNAVAILABLE.withDescription("the service has no instances");
 
     private final Helper helper;
@@ -79,7 +82,10 @@ final class WeightedLoadBalancer extends LoadBalancer {
             connection.end();
         });
         if (connections.isEmpty()) {
-            failure = NO_INSTANCES;
+            String unknown = resolved.getAttributes().get(UNKNOWN_HOST);
+            failure = unknown == null
+                    ? NO_INSTANCES
+                    : Status.UNAVAILABLE.withDescription("cannot resolve the host name " + unknown);
         }
         update();
         return Status.OK;
