@@ -5,7 +5,6 @@ package io.roster.client.internal.session;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,7 @@ public interface ChannelFactory {
 
     /** Opens TCP channels with credentials. Callbacks run on network threads, because all they do is post to the loop. */
     static ChannelFactory secured(ChannelCredentials credentials) {
-        return address -> NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
+        return address -> HostResolver.channelTo(address.host(), address.port(), credentials)
                 .directExecutor()
                 .disableRetry()
                 // The clients of a name with several addresses spread over them.

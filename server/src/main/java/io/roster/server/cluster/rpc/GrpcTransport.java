@@ -32,6 +32,7 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.OldRelease;
 import io.roster.server.cluster.replication.MemberTransport;
 import io.roster.server.text.Text;
+import io.roster.server.transport.netty.HostResolver;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +103,9 @@ public final class GrpcTransport implements MemberTransport {
     }
 
     private ManagedChannel connect(String host) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, member.port())
+        NettyChannelBuilder builder = HostResolver.channelTo(host, member.port(), tls != null)
+                // The JVM's HTTPS proxy is meant for outside services, such as an OIDC provider.
+                .proxyDetector(address -> null)
                 .eventLoopGroup(loops.group())
                 .channelType(loops.connectionType())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

@@ -11,6 +11,7 @@ import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Endpoint;
 import io.roster.server.text.Text;
+import io.roster.server.transport.netty.HostResolver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -138,8 +139,8 @@ public record SourceAddress(
 
     /** A gRPC connection to a port of a server. */
     public ManagedChannel connect(HostAndPort server, int port) throws IOException {
-        NettyChannelBuilder channel = NettyChannelBuilder.forAddress(new InetSocketAddress(resolve(server), port))
-                .overrideAuthority(Text.address(server.getHost().replace('_', '-'), port))
+        NettyChannelBuilder channel = HostResolver.channelTo(new InetSocketAddress(resolve(server), port))
+                .overrideAuthority(Text.address(server.getHost(), port))
                 .maxInboundMessageSize(MAX_BYTES);
         return (isEncrypted() ? channel.useTransportSecurity() : channel.usePlaintext()).build();
     }

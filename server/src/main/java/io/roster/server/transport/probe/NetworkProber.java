@@ -24,6 +24,7 @@ import io.roster.server.health.probe.Prober;
 import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Host;
+import io.roster.server.transport.netty.HostResolver;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -172,7 +173,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
     }
 
     private NettyChannelBuilder newChannel(Probe probe, EventLoopGroup loop) {
-        return NettyChannelBuilder.forAddress(probe.address())
+        return HostResolver.channelTo(probe.address())
                 .eventLoopGroup(loop)
                 .channelType(loops.connectionType(), InetSocketAddress.class)
                 .withOption(ChannelOption.SO_LINGER, probe.linger());

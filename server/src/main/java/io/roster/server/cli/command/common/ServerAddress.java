@@ -10,7 +10,9 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.security.files.SettingFiles;
 import io.roster.server.security.tls.ClientCertificate;
 import io.roster.server.text.Endpoint;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
+import io.roster.server.transport.netty.HostResolver;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,11 +62,14 @@ public record ServerAddress(
             throw new CommandException(
                     "--server: " + shown + " (expected: HOST:PORT or a URL, such as http://127.0.0.1:8848)");
         }
-        boolean isHttps = typed.scheme().equals("https");
+        boolean usesTls = typed.scheme().equals("https") || isEncrypted || authorities != null;
+        if (usesTls && Host.bare(typed.host()).contains("_")) {
+            throw new CommandException("--server: " + typed.host() + ": " + HostResolver.UNVERIFIABLE);
+        }
         return new ServerAddress(
                 Text.address(typed.host(), typed.portOr(defaultPort)),
                 path.group(1),
-                isHttps || isEncrypted || authorities != null ? trust(authorities) : null,
+                usesTls ? trust(authorities) : null,
                 new ClientKeys(null));
     }
 
@@ -130,7 +135,8 @@ public record ServerAddress(
 
     ManagedChannel overGrpc() {
         Logging.startForCommand();
-        NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + hostPort)
+        Endpoint server = Objects.requireNonNull(Endpoint.parse(hostPort));
+        NettyChannelBuilder channel = HostResolver.channelTo(server.host(), server.port(), trust != null)
                 // A stream would otherwise wait forever for a server that has vanished.
                 .keepAliveTime(20, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)

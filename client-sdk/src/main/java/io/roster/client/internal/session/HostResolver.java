@@ -1,0 +1,130 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.client.internal.session;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.NameResolver;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves a host name that gRPC's own resolver rejects because {@link URI} does, such as Docker Swarm's {@code shop_roster}.
+ * The server has a copy of it. The synchronization context of the channel owns all state.
+ */
+final class HostResolver extends NameResolver {
+    /** The JDK rejects such a name, whatever the certificate says (sun.security.util.HostnameChecker). */
+    private static final String UNVERIFIABLE =
+            "TLS cannot verify a host name with an underscore; use an alias without one, or an IP address";
+
+    private static final String SCHEME = "host";
+
+    private final String host;
+    private final int port;
+    private final boolean isEncrypted;
+    private final Args args;
+    private @Nullable Listener2 channel;
+    private boolean isResolving;
+
+    private HostResolver(String host, int port, boolean isEncrypted, Args args) {
+        this.host = host;
+        this.port = port;
+        this.isEncrypted = isEncrypted;
+        this.args = args;
+    }
+
+    /** Begins a channel to any host. It uses this resolver only if the name needs it. */
+    @SuppressWarnings("deprecation") // gRPC 1.68 has no other way to give one channel a resolver.
+    static NettyChannelBuilder channelTo(String host, int port, ChannelCredentials credentials) {
+        if (isUriHost(host)) {
+            return NettyChannelBuilder.forAddress(host, port, credentials);
+        }
+        return NettyChannelBuilder.forTarget(SCHEME + ":///", credentials).nameResolverFactory(new Factory() {
+            @Override
+            public NameResolver newNameResolver(URI target, Args args) {
+                return new HostResolver(host, port, !(credentials instanceof InsecureChannelCredentials), args);
+            }
+
+            @Override
+            public String getDefaultScheme() {
+                return SCHEME;
+            }
+        });
+    }
+
+    private static boolean isUriHost(String host) {
+        try {
+            return new URI(null, host, null, null).getHost() != null;
+        } catch (URISyntaxException rejected) {
+            return false;
+        }
+    }
+
+    /** It has no port, because gRPC would take that for a part of the name when it verifies a certificate. */
+    @Override
+    public String getServiceAuthority() {
+        return host;
+    }
+
+    @Override
+    public void start(Listener2 listener) {
+        channel = listener;
+        refresh();
+    }
+
+    @Override
+    public void refresh() {
+        if (isResolving || channel == null) {
+            return;
+        }
+        isResolving = true;
+        Objects.requireNonNull(args.getOffloadExecutor()).execute(() -> {
+            StatusOr<List<EquivalentAddressGroup>> found = lookUp();
+            args.getSynchronizationContext().execute(() -> onFound(found));
+        });
+    }
+
+    private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+        if (isEncrypted && host.contains("_")) {
+            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(host + ": " + UNVERIFIABLE));
+        }
+        try {
+            return StatusOr.fromValue(Stream.of(InetAddress.getAllByName(host))
+                    .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, port)))
+                    .toList());
+        } catch (UnknownHostException unknown) {
+            return StatusOr.fromStatus(Status.UNAVAILABLE
+                    .withDescription("Unable to resolve host " + host)
+                    .withCause(unknown));
+        }
+    }
+
+    private void onFound(StatusOr<List<EquivalentAddressGroup>> found) {
+        isResolving = false;
+        if (channel == null) {
+            return;
+        }
+        if (found.hasValue()) {
+            Status unused = channel.onResult2(
+                    ResolutionResult.newBuilder().setAddressesOrError(found).build());
+        } else {
+            channel.onError(found.getStatus());
+        }
+    }
+
+    @Override
+    public void shutdown() {
+        channel = null;
+    }
+}
