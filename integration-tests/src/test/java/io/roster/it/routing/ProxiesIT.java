@@ -158,12 +158,12 @@ class ProxiesIT {
     void haproxyFindsTheServerHealthy(String request) throws Exception {
         DocumentedProxy proxy = proxy(
                 "haproxy",
-                text -> text.replace(
-                        " GET /health/ready", request + "\noption log-health-checks\ndefault-server inter 200"));
+                text -> text.replace(" GET /health/ready", request)
+                        .replace("defaults\n", "defaults\noption log-health-checks\ndefault-server inter 200\n"));
 
         await().atMost(Timeouts.EVENT)
-                .untilAsserted(() -> assertThat(String.join("\n", proxy.log()))
-                        .contains("roster/a succeeded", "applications/a succeeded"));
+                .untilAsserted(() ->
+                        assertThat(String.join("\n", proxy.log())).contains("quorum/a succeeded", "ready/a succeeded"));
     }
 
     @Test
