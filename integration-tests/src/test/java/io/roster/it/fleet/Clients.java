@@ -9,6 +9,7 @@ import io.roster.it.fixture.nacos.NacosVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -57,14 +58,11 @@ final class Clients {
     }
 
     /** @param jars a directory, relative to the build directory */
-    static ExternalProgram nacosWith(String jars) {
-        return ExternalProgram.java(
-                List.of(
-                        "-Dcom.alibaba.nacos.client.naming.local.ip=127.0.0.1",
-                        "-Dcom.alibaba.nacos.client.local.ip=127.0.0.1"),
-                "test-classes",
-                jars,
-                NacosClientsProgram.class.getName());
+    static ExternalProgram nacosWith(String jars, String... jvmOptions) {
+        List<String> options = new ArrayList<>(List.of(jvmOptions));
+        options.add("-Dcom.alibaba.nacos.client.naming.local.ip=127.0.0.1");
+        options.add("-Dcom.alibaba.nacos.client.local.ip=127.0.0.1");
+        return ExternalProgram.java(options, "test-classes", jars, NacosClientsProgram.class.getName());
     }
 
     private static ExternalProgram eureka(String program, String mainClass) {

@@ -4,18 +4,12 @@ package io.roster.it.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.google.common.base.Stopwatch;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.MemberLinks;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,9 +31,6 @@ final class Fleet {
     /** After a long outage, gRPC's xDS client waits up to two minutes before it connects again. */
     private static final Duration NEWS = Duration.ofSeconds(150);
 
-    /** All Nacos clients of a process may read a configuration five times a second. Faster writes would starve one. */
-    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(3);
-
     /** It needs several results, so that a member that has forgotten them lists the instance for some seconds. */
     private static final String FAILING_CHECK = "http:/;interval=2s;fall=3";
 
@@ -58,8 +49,7 @@ final class Fleet {
     private final List<Oracle.View> newcomers = new ArrayList<>();
     private final List<Provider> failing = new ArrayList<>();
 
-    /** Gets how long each expectation took, and what it waited for last. */
-    private final PrintStream steps;
+    private final Expectations expectations;
 
     private long content;
 
@@ -67,7 +57,7 @@ final class Fleet {
             Client client, Oracle.View view, @Nullable Provider provider) {}
 
     Fleet(Path folder, Path jar) throws IOException {
-        steps = new PrintStream(folder.resolve("steps.log").toFile(), StandardCharsets.UTF_8);
+        expectations = new Expectations(oracle, folder);
         this.folder = folder;
         members = new Members(folder, jar);
         clients = new Clients(members);
@@ -213,20 +203,8 @@ final class Fleet {
         return oracle.takeViolations();
     }
 
-    /** Repeats an assertion until it holds, which must be within a time. */
     void expect(String what, Duration within, ThrowingCallable assertion) {
-        Stopwatch watch = Stopwatch.createStarted();
-        Throwable failure = catchThrowable(assertion);
-        String lastObstacle = "";
-        while (failure != null && watch.elapsed().compareTo(within) < 0) {
-            lastObstacle = String.valueOf(failure.getMessage()).replace('\n', ' ');
-            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(250));
-            failure = catchThrowable(assertion);
-        }
-        if (failure != null || watch.elapsed().compareTo(within) > 0) {
-            oracle.report("waited " + watch + " for " + what + (failure == null ? "" : ": " + failure.getMessage()));
-        }
-        steps.println(Instant.now() + " " + what + ": " + watch + lastObstacle);
+        expectations.expect(what, within, assertion);
     }
 
     void close() throws IOException {
@@ -236,24 +214,13 @@ final class Fleet {
         clients.close(folder);
         members.close();
         oracle.closeProviders();
-        steps.close();
+        expectations.close();
     }
 
-    /** A Nacos listener that starts with the content in its local snapshot is not called, so the writes go on. */
     private void awaitNews() {
-        expect(
-                "the lists of all consumers",
-                NEWS,
-                () -> assertThat(oracle.pendingLists()).isEmpty());
-        long awaited = content + 1;
-        Stopwatch sinceWrite = Stopwatch.createUnstarted();
-        expect("the contents of all listeners", NEWS, () -> {
-            if (!sinceWrite.isRunning() || sinceWrite.elapsed().compareTo(BETWEEN_WRITES) > 0) {
-                content++;
-                publish(0, Client.CONFIG);
-                sinceWrite.reset().start();
-            }
-            assertThat(oracle.listenersBehind(awaited)).isEmpty();
+        expectations.expectNews(NEWS, content + 1, () -> {
+            content++;
+            publish(0, Client.CONFIG);
         });
     }
 

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** The {@link ClientHost} of the Nacos client for Java. It uses only the JDK, and runs with versions 1.x and 2.x. */
 final class NacosClientsProgram {
 
+    /** The system property with the servers' host, which may have a scheme. */
+    static final String HOST = "roster.host";
+
     private final String id;
     private final List<String> ports;
     private final boolean isPinned;
@@ -43,7 +46,8 @@ final class NacosClientsProgram {
         id = words[1];
         ports = List.of(words[2].split(",", -1));
         isPinned = Boolean.parseBoolean(words[3]);
-        settings.setProperty("serverAddr", "127.0.0.1:" + String.join(",127.0.0.1:", ports));
+        String host = System.getProperty(HOST, "127.0.0.1") + ':';
+        settings.setProperty("serverAddr", host + String.join(',' + host, ports));
         settings.putAll(login);
         naming = connect();
         configs = NacosFactory.createConfigService(settings);

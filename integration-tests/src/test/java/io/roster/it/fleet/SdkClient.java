@@ -5,6 +5,7 @@ package io.roster.it.fleet;
 import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
+import io.roster.client.RosterClientBuilder;
 import io.roster.client.RosterException;
 import io.roster.client.ServiceName;
 import java.util.List;
@@ -25,14 +26,21 @@ final class SdkClient implements Client {
     private boolean hasStarted;
 
     SdkClient(Task task, boolean subscribes) {
-        this.task = task;
         // A client learns the other members from the first one.
-        client = RosterClient.builder()
-                .servers(task.ports().stream()
-                        .limit(task.isPinned() ? 1 : Members.SIZE)
-                        .map(port -> "127.0.0.1:" + port)
-                        .toArray(String[]::new))
-                .build();
+        this(
+                task,
+                subscribes,
+                RosterClient.builder()
+                        .servers(task.ports().stream()
+                                .limit(task.isPinned() ? 1 : Members.SIZE)
+                                .map(port -> "127.0.0.1:" + port)
+                                .toArray(String[]::new)));
+    }
+
+    /** Takes the addresses and the login from a builder. */
+    SdkClient(Task task, boolean subscribes, RosterClientBuilder builder) {
+        this.task = task;
+        client = builder.build();
         polling = new Polling(() -> {
             try {
                 if (subscribes && !hasStarted) {
