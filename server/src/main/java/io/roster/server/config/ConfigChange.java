@@ -10,4 +10,12 @@ package io.roster.server.config;
  * @param message why, in the words of the author; may be empty
  * @param atMs milliseconds since 1970
  */
-public record ConfigChange(String author, String address, String message, long atMs) {}
+public record ConfigChange(String author, String address, String message, long atMs) {
+
+    /** All changes without an author share one quota. No user can have this name. */
+    public static final String ANONYMOUS_ACCOUNT = "anonymous clients";
+    /** Whose quota the change counts toward. */
+    String account() {
+        return author.isEmpty() ? ANONYMOUS_ACCOUNT : author;
+    }
+}

@@ -74,7 +74,7 @@ record ConfigGrowth(String author, long bytes) {
         ConfigEntry entry = state.find(key);
         ConfigEntry next =
                 ConfigEdit.next(entry == null ? ConfigEntry.empty(key, 0, false) : entry, rule, version, limits);
-        return new ConfigGrowth(version.change().author(), ConfigMemory.of(next) - ConfigMemory.of(entry));
+        return new ConfigGrowth(version.change().account(), ConfigMemory.of(next) - ConfigMemory.of(entry));
     }
 
     private static ConfigGrowth ofProgress(@Nullable ConfigEntry entry, Rollout.Progress next) {
@@ -85,6 +85,6 @@ record ConfigGrowth(String author, long bytes) {
         Rollout present = entry == null ? null : entry.lastRollout();
         return present == null
                 ? new ConfigGrowth("", bytes)
-                : new ConfigGrowth(present.version().change().author(), bytes - ConfigMemory.of(present.progress()));
+                : new ConfigGrowth(present.version().change().account(), bytes - ConfigMemory.of(present.progress()));
     }
 }

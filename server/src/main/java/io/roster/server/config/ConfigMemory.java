@@ -38,10 +38,10 @@ final class ConfigMemory {
             return;
         }
         List<ConfigVersion> history = entry.history();
-        String author = history.get(0).change().author();
+        String author = history.get(0).change().account();
         long bytes = ENTRY + CHARACTER * entry.key().dataId().length() + of(entry.ownership());
         for (int i = 0; i < history.size(); i++) {
-            String next = history.get(i).change().author();
+            String next = history.get(i).change().account();
             if (!next.equals(author)) {
                 budget.count(author, sign * bytes);
                 author = next;
@@ -51,11 +51,11 @@ final class ConfigMemory {
         }
         budget.count(author, sign * bytes);
         for (GrayVersion gray : entry.grays()) {
-            budget.count(gray.version().change().author(), sign * of(gray.rule()));
+            budget.count(gray.version().change().account(), sign * of(gray.rule()));
         }
         Rollout rollout = entry.rollout();
         if (rollout != null) {
-            budget.count(rollout.version().change().author(), sign * of(rollout));
+            budget.count(rollout.version().change().account(), sign * of(rollout));
         }
     }
 

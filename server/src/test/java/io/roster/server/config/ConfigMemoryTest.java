@@ -52,6 +52,20 @@ class ConfigMemoryTest {
     }
 
     @Test
+    void anonymousClientsTogetherLeaveRoomForUsers() {
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 100; i++) {
+                        submit(publish("", "c" + i, SCHEMA + i));
+                    }
+                })
+                .hasMessage("bytes of configurations of anonymous clients: limit of 524288 reached (shorten them)");
+
+        submit(publish("operator", "other", SCHEMA));
+
+        assertThat(configs.count()).isEqualTo(8);
+    }
+
+    @Test
     void aVersionCanReplaceAnotherOneWhenTheBudgetIsUsedUp() {
         for (int i = 0; i < 5; i++) {
             submit(publish("auditor", "a", SCHEMA + i));

@@ -307,7 +307,7 @@ public final class RolloutChecks implements AutoCloseable {
         Progress next = verdict.progress();
         if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
             audit("PromoteRollout", key, rollout);
-            log.info("the rollout of {} is {}", key, outcome.text());
+            log.info("the rollout of {} is promoted: {}", key, outcome.text());
         } else if (outcome != null) {
             audit("RollBackRollout", key, rollout);
             log.warn("the rollout of {} is rolled back {}", key, outcome.text());

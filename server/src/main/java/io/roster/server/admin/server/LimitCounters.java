@@ -3,6 +3,7 @@
 package io.roster.server.admin.server;
 
 import com.google.common.collect.Multiset;
+import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.Registry;
@@ -66,6 +67,7 @@ public record LimitCounters(
     /** The memory that max-held-bytes limits, by principal. */
     Map<String, Long> heldBytes() {
         Map<String, Long> held = new HashMap<>(store.configs().memory().byCaller());
+        held.remove(ConfigChange.ANONYMOUS_ACCOUNT);
         listening.byCaller().forEach((principal, bytes) -> held.merge(principal, bytes, Long::sum));
         return held;
     }

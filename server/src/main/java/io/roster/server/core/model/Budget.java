@@ -114,8 +114,8 @@ public final class Budget {
         count(caller, more);
         long all = used.get();
         long own = used(caller);
-        long most = (long) (share * (max - (all - own)));
-        boolean hasMoreThanItsShare = !caller.isEmpty() && own > most;
+        long most = (long) (share * Math.max(0, max - (all - own)));
+        boolean hasMoreThanItsShare = share < 1 && !caller.isEmpty() && own > most;
         if (all <= max && !hasMoreThanItsShare) {
             return;
         }

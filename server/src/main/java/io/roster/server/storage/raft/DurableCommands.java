@@ -277,7 +277,8 @@ public final class DurableCommands {
         int most = registry.limits().overrides().count();
         double room = share(command) * most * registry.shards().size();
         if (more > 0 && store.services().overrideCount() + more > room) {
-            throw RegistryException.exhausted("max-overrides", most, ErrorText.REMOVE_SOME.of());
+            String limit = share(command) < 1 ? "the writers' share of max-overrides" : "max-overrides";
+            throw RegistryException.exhausted(limit, (long) (share(command) * most), ErrorText.REMOVE_SOME.of());
         }
         registry.checkRoom(command.service(), 0, copy.bytes() - bytes);
         return store.submit(command, requestKey);
