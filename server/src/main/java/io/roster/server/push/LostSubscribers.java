@@ -52,15 +52,16 @@ final class LostSubscribers {
      * Equal subscribers.
      *
      * @param last the one that was lost last
+     * @param confirms whether that one confirms lists
      */
-    private record Lost(SubscriptionView last, int count, long lostAtMs) {
+    private record Lost(SubscriptionView last, int count, long lostAtMs, boolean confirms) {
         /** Whether crash detection has shown that no program uses the list any more. */
         boolean hasCrashed() {
             return count == 1 && last.client().ending() == CloseReason.ENDED;
         }
     }
 
-    synchronized void add(SubscriptionView subscription, long nowMs) {
+    synchronized void add(SubscriptionView subscription, boolean confirms, long nowMs) {
         forgetOld(nowMs);
         Key key = Key.of(subscription.service(), subscription.client());
         Lost before = lost.get(key);
@@ -68,7 +69,7 @@ final class LostSubscribers {
         if (lost.size() >= MAX) {
             forget(lost.keySet().iterator().next());
         }
-        lost.put(key, new Lost(subscription, before == null ? 1 : before.count() + 1, nowMs));
+        lost.put(key, new Lost(subscription, before == null ? 1 : before.count() + 1, nowMs, confirms));
         keys.computeIfAbsent(key.service(), service -> new HashSet<>(2)).add(key);
         size = lost.size();
     }
@@ -99,7 +100,19 @@ final class LostSubscribers {
             forget(key);
             size = lost.size();
         } else {
-            lost.put(key, new Lost(entry.last(), entry.count() - 1, entry.lostAtMs()));
+            lost.put(key, new Lost(entry.last(), entry.count() - 1, entry.lostAtMs(), entry.confirms()));
+        }
+    }
+
+    /** Whether one of those of a service confirms lists. */
+    boolean isConfirmed(ServiceName service) {
+        if (size == 0) {
+            return false;
+        }
+        synchronized (this) {
+            return keys.getOrDefault(service, Set.of()).stream()
+                    .map(lost::get)
+                    .anyMatch(each -> each != null && each.confirms());
         }
     }
 

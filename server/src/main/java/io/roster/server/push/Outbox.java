@@ -224,7 +224,10 @@ public final class Outbox {
         for (SubscriptionState subscription : remaining) {
             if (reason == CloseReason.LOST) {
                 fanout.lost()
-                        .add(SubscriptionView.of(subscription), fanout.loop().nowMs());
+                        .add(
+                                SubscriptionView.of(subscription),
+                                confirms(),
+                                fanout.loop().nowMs());
             }
             fanout.leave(subscription);
         }

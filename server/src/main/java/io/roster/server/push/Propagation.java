@@ -100,19 +100,15 @@ public final class Propagation {
         return isBehind ? Long.MAX_VALUE : list.revision();
     }
 
-    /** Whether a subscriber of a service on this server confirms lists. */
+    /** Whether a subscriber of a service on this server confirms lists, also one that has just lost its connection. */
     public boolean isConfirmed(ServiceName service) {
-        for (Fanout fanout : fanouts.all()) {
-            if (fanout.isConfirmed(service)) {
-                return true;
-            }
-            for (ServiceName heir : registry.inheritance().heirs(service)) {
-                if (fanout.isConfirmed(heir)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return hasConfirmingSubscriber(service)
+                || registry.inheritance().heirs(service).stream().anyMatch(this::hasConfirmingSubscriber);
+    }
+
+    private boolean hasConfirmingSubscriber(ServiceName service) {
+        return fanouts.all().stream().anyMatch(fanout -> fanout.isConfirmed(service))
+                || fanouts.lost().isConfirmed(service);
     }
 
     /** The subscriptions to a service on this server. */

@@ -90,6 +90,18 @@ class DeregistrationsTest {
     }
 
     @Test
+    void theOnlySubscriberIsWaitedForWhileItIsDisconnected() {
+        subscriber("reader", isConfirmed, "orders").disconnects();
+
+        CompletableFuture<Boolean> answer = deregister("orders");
+
+        node.advance(2_499);
+        assertThat(answer).isNotDone();
+        node.advance(1);
+        assertThat(answer).isCompletedWithValue(false);
+    }
+
+    @Test
     void aSubscriberThatHasCrashedIsNotWaitedFor() {
         subscribe("orders");
         SubscriberClient ended = subscriber("ended", new AtomicBoolean(), "orders");
