@@ -106,6 +106,17 @@ class SecuredFleetIT {
     }
 
     @Test
+    void proxyRestartWhileAMemberDropsItsPackets() throws Exception {
+        fleet.begin();
+        Stopwatch fault = Stopwatch.createStarted();
+        fleet.proxy.stop();
+        fleet.firewall.separate(SecuredCluster.ip(2), Firewall.NETWORK + Firewall.PROXY);
+        outlast(fault, Duration.ofSeconds(2));
+        fleet.proxy.start();
+        outlast(fault, PAST_GRACE_PERIOD);
+    }
+
+    @Test
     void rollingRestart() throws Exception {
         fleet.begin();
         for (int member : Members.ALL) {
