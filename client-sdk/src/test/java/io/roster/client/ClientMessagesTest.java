@@ -69,6 +69,7 @@ final class ClientMessagesTest {
                 "localhost/127.0.0.1",
                 "/127.0.0.7",
                 "${POD_IP}",
+                "a..b",
                 "$(POD_IP)",
                 "%HOST%",
                 "127.0.0.256",

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Host {
 
-    private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)[\\p{L}\\w.-]+");
+    private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)(?!\\.|.*\\.\\.)[\\p{L}\\w.-]+");
 
     private final String canonical;
 

@@ -16,6 +16,7 @@ class UnusableHostTest {
                         "localhost/127.0.0.1",
                         "/127.0.0.7",
                         "${POD_IP}",
+                        "a..b",
                         "$(POD_IP)",
                         "%HOST%",
                         "127.0.0.256",

@@ -17,7 +17,7 @@ final class AddressChecker {
     private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
     private static final String IPV4 = OCTET + "(?:\\." + OCTET + "){3}";
     private static final String IPV6 = "(?:\\p{XDigit}{0,4}:){2,8}[\\p{XDigit}.]*";
-    private static final String NAME = "(?![\\d.]+$)[\\p{L}\\w.-]+";
+    private static final String NAME = "(?![\\d.]+$)(?!\\.|.*\\.\\.)[\\p{L}\\w.-]+";
     private static final Pattern HOST = Pattern.compile(IPV4 + "|" + IPV6 + "|" + NAME);
 
     private AddressChecker() {}
