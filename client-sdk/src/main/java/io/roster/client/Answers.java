@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Hands the answers to calls over to the threads of the program. Any thread. */
 final class Answers {
+    static final String DIRECT_EXECUTOR =
+            "the listener executor runs listeners on the client's own thread; use one that has threads of its own";
+
     private static final long IDLE_THREAD_MS = 10_000;
 
     private final EventLoop loop;
@@ -59,7 +62,9 @@ final class Answers {
      * succeed.
      */
     <T> T await(CompletableFuture<T> answer) {
-        assert !loop.inLoop();
+        if (!answer.isDone() && loop.inLoop()) {
+            throw new RosterException(Code.FAILED_PRECONDITION, "this call cannot wait, because " + DIRECT_EXECUTOR);
+        }
         try {
             return answer.get();
         } catch (InterruptedException e) {

@@ -4,7 +4,6 @@ package io.roster.client;
 
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Connector;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -13,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a client in two steps. First it deregisters, while lookups still work, because requests keep arriving until
- * the consumers have the new lists. Then it ends the calls, subscriptions and streams. The loop does both, whatever
- * happens to the thread that waits for them. Thread: any.
+ * Closes a client in two steps. First it deregisters, while lookups and listeners still work, because requests keep
+ * arriving until the consumers have the new lists. Then it ends the calls, subscriptions and streams. The loop does
+ * both, whatever happens to the thread that waits for them. Thread: any.
  */
 final class GracefulShutdown {
     private static final Logger log = LoggerFactory.getLogger(RosterClient.class);
@@ -40,7 +39,7 @@ final class GracefulShutdown {
 
     /** Starts the shutdown, unless it has started. Completes when all streams have ended. */
     CompletableFuture<Void> start() {
-        parts.subscriptions().excuseCallingListener(Set.of(), ended);
+        parts.subscriptions().excuseCallingListener(parts.registrations()::servicesOfStream, ended);
         if (hasStarted.compareAndSet(false, true)) {
             loop.execute(this::deregister);
         }
@@ -49,6 +48,10 @@ final class GracefulShutdown {
 
     /** Waits for the end, and then for the local cache. An interrupt does not end the wait, and is kept. */
     void await() {
+        if (loop.inLoop()) {
+            log.warn("close() cannot wait for the subscribers, because {}", Answers.DIRECT_EXECUTOR);
+            return;
+        }
         CountDownLatch done = new CountDownLatch(1);
         var unused = ended.thenRun(done::countDown);
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
@@ -70,7 +73,6 @@ final class GracefulShutdown {
     }
 
     private void deregister() {
-        parts.subscriptions().closeListeners(parts.registrations().servicesOfStream());
         CompletableFuture<Void> deregistered = parts.registrations().close();
         if (deregistered.isDone()) {
             disconnect();

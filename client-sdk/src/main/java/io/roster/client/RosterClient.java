@@ -57,7 +57,6 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
             + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     private final ClientSettings settings;
-    private final EventLoop loop;
     private final Runnable stopLoop;
     private final @Nullable ListenerThreads ownExecutor;
     private final Calls calls;
@@ -78,7 +77,6 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
             RandomGenerator random,
             Runnable stopLoop) {
         this.settings = settings;
-        this.loop = loop;
         this.stopLoop = stopLoop;
         ownExecutor = settings.listenerExecutor() == null ? new ListenerThreads(loop) : null;
         Executor listeners = ownExecutor == null ? Objects.requireNonNull(settings.listenerExecutor()) : ownExecutor;
@@ -265,7 +263,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
      * new lists, and then ends its subscriptions and its connection. Stop your own server after this method has
      * returned, so that consumers lose no calls.
      *
-     * <p>Lookups keep working during that wait. Afterwards, pending and later operations fail with
+     * <p>Lookups and listeners keep working during that wait. Afterwards, pending and later operations fail with
      * {@link RosterException.Code#CLOSED}. Calling this method again only waits for the first call.
      *
      * <p>Persistent instances stay. With {@link RosterClientBuilder#heartbeats}, instances stay until their leases
@@ -278,10 +276,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     @Override
     public void close() {
         var unused = disconnect().thenRun(this::stopThreads);
-        // A direct executor runs listeners on the loop, which cannot wait for itself.
-        if (!loop.inLoop()) {
-            shutdown.await();
-        }
+        shutdown.await();
     }
 
     CompletableFuture<Void> disconnect() {
@@ -298,7 +293,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
 
     private Call<Void> deregister(ServiceName service, Instance instance) {
         Call<Void> call = registrations.deregister(whole(service), instance);
-        subscriptions.excuseCallingListener(Set.of(whole(service)), call.answer());
+        subscriptions.excuseCallingListener(() -> Set.of(whole(service)), call.answer());
         return call;
     }
 

@@ -3,6 +3,7 @@
 package io.roster.it.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -134,6 +135,49 @@ class SdkShutdownIT {
         }
     }
 
+    @Test
+    void aListenerThatDeregistersAnotherServiceIsStillAwaited() {
+        provider.registerInstance("orders", IP, 1);
+        consumer.registerInstance("shop", IP, 2);
+        AtomicInteger listed = listenSlowly(consumer, "orders", () -> consumer.deregisterInstance("shop", IP, 2));
+
+        provider.close();
+
+        assertThat(listed).hasValue(0);
+    }
+
+    @Test
+    void aClientThatIsClosingStillLearnsOfItsPeers() {
+        provider.registerInstance("orders", IP, 1);
+        AtomicInteger listed = listenSlowly(consumer, "orders");
+        consumer.registerInstance("orders", IP, 2);
+        consumer.registerInstance("blocked", IP, 2);
+        CountDownLatch release = new CountDownLatch(1);
+        RosterClient other = open(server.client());
+        other.subscribe("blocked", event -> Uninterruptibles.awaitUninterruptibly(release));
+        try {
+            new Thread(consumer::close).start();
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> other.getAllInstances("blocked").isEmpty());
+
+            provider.close();
+
+            assertThat(listed).hasValue(0);
+        } finally {
+            release.countDown();
+        }
+    }
+
+    @Test
+    void aBlockingCallOnADirectExecutorFailsInsteadOfHanging() {
+        RosterClient direct = open(server.client().listenerExecutor(Runnable::run));
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+        direct.subscribe("orders", event -> failure.complete(catchThrowable(() -> direct.getServices(""))));
+
+        assertThat(failure).succeedsWithin(Timeouts.EVENT).asString().contains("listener executor");
+    }
+
     private String deregistrations() {
         var summary = new Api(server.port()).call("Operator/GetServer", "{}");
         return summary.findPath("confirmedDeregistrations").asInt() + " confirmed, "
@@ -142,8 +186,13 @@ class SdkShutdownIT {
 
     /** Returns the number of instances that the listener has, once that is 1. */
     private static AtomicInteger listenSlowly(RosterClient client, String service) {
+        return listenSlowly(client, service, () -> {});
+    }
+
+    private static AtomicInteger listenSlowly(RosterClient client, String service, Runnable first) {
         AtomicInteger listed = new AtomicInteger();
         client.subscribe(service, event -> {
+            first.run();
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(300));
             listed.set(event.instances().size());
         });

@@ -4,6 +4,7 @@ package io.roster.client.internal.subscription;
 
 import io.roster.client.InstanceList;
 import io.roster.client.ServiceListener;
+import io.roster.client.ServiceName;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.SubscriptionKey;
 import java.util.concurrent.Executor;
@@ -24,6 +25,12 @@ final class ListenerMailbox extends Mailbox<InstanceList> {
 
     ServiceListener listener() {
         return listener;
+    }
+
+    /** Whether its lists may have the instances of a service. They can be inherited from another namespace. */
+    boolean mayList(ServiceName service) {
+        return key.service().name().equals(service.name())
+                && key.service().group().equals(service.group());
     }
 
     @Override

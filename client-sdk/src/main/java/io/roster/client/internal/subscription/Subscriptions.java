@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -123,22 +124,24 @@ public final class Subscriptions {
     /**
      * Keeps a deregistration from waiting for the listener that has started it, if one has. Any thread.
      *
-     * @param services on an executor of the application, their listeners may be queued behind that one
+     * @param deregistered is asked on the loop
      */
-    public void excuseCallingListener(Set<ServiceName> services, CompletableFuture<?> deregistration) {
+    public void excuseCallingListener(Supplier<Set<ServiceName>> deregistered, CompletableFuture<?> deregistration) {
         Mailbox<?> calling = Mailbox.calling();
         if (calling == null) {
             return;
         }
-        calling.excuse(deregistration);
-        if (!(executor instanceof ListenerThreads)) {
-            loop.execute(() -> mailboxesOf(services).forEach(each -> each.excuse(deregistration)));
-        }
-    }
-
-    /** Ends the events for the listeners of these services. Their lists stay up to date. */
-    public void closeListeners(Set<ServiceName> services) {
-        mailboxesOf(services).forEach(Mailbox::close);
+        loop.execute(() -> {
+            Set<ServiceName> services = deregistered.get();
+            if (calling instanceof ListenerMailbox listening
+                    && services.stream().anyMatch(listening::mayList)) {
+                calling.excuse(deregistration);
+            }
+            if (!(executor instanceof ListenerThreads)) {
+                // On an executor of the application, the others may be queued behind that listener.
+                mailboxesOf(services).forEach(each -> each.excuse(deregistration));
+            }
+        });
     }
 
     /** Ends all subscriptions without a message to the server. */
