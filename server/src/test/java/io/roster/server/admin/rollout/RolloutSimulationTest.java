@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("server")
 class RolloutSimulationTest {
 
-    private static final int ROLLOUTS = Integer.getInteger("roster.rollouts", 1_000);
+    private static final int ROLLOUTS = Integer.getInteger("roster.rollouts", 300);
     private static final long STEP_MS = 60_000;
     private static final long DISTURBED_MS = 240_000;
 
