@@ -137,7 +137,7 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
             .setHeartbeatIntervalMs(5_000)
             .build();
     /** Answers a message; null means that the server does not answer. */
-    Function<ClientMessage, Reply.Builder> answers = message -> ok();
+    volatile Function<ClientMessage, Reply.Builder> answers = message -> ok();
 
     /** False for a server before 0.7. */
     boolean knowsLeavingClients = true;

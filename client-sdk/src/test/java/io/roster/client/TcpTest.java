@@ -165,17 +165,21 @@ final class TcpTest {
                 .metadata("text", "x".repeat(ChannelFactory.MAX_INBOUND_BYTES))
                 .build();
         fake.list("orders", 1, large);
-        CountDownLatch subscribed = new CountDownLatch(2);
-        fake.answers = message -> {
-            if (message.hasSubscribe()) {
-                subscribed.countDown();
-            }
-            return FakeServer.ok();
-        };
-        try (RosterClient client = RosterClient.connect("127.0.0.1:" + server.getPort())) {
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        try (RosterClient client = RosterClient.builder()
+                .servers("127.0.0.1:" + server.getPort())
+                .subscribeOffline()
+                .build()) {
+            // Each new stream is lost again. In between, a slow handshake may replace the last error.
+            fake.answers = message -> {
+                String error = String.valueOf(client.serverStatus().lastError());
+                if (error.startsWith("lost the connection")) {
+                    loss.complete(error);
+                }
+                return FakeServer.ok();
+            };
             client.subscribe("orders", event -> {});
-            assertThat(subscribed.await(1, TimeUnit.MINUTES)).isTrue();
-            assertThat(client.serverStatus().lastError())
+            assertThat(loss.get(1, TimeUnit.MINUTES))
                     .matches("lost the connection to .*: the server has sent a message of 167[0-9]{5} bytes, "
                             + "but the client accepts at most 16777216");
         }
