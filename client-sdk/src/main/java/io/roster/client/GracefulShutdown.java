@@ -73,6 +73,7 @@ final class GracefulShutdown {
     }
 
     private void deregister() {
+        parts.subscriptions().stopSaving();
         CompletableFuture<Void> deregistered = parts.registrations().close();
         if (deregistered.isDone()) {
             disconnect();

@@ -133,9 +133,9 @@ class LocalCacheIT {
         RosterClient first = open(client());
         fill(first);
         first.registerInstance("stock", "127.0.0.1", 81);
-        BlockingQueue<ServiceEvent> lists = new LinkedBlockingQueue<>();
-        first.subscribe("stock", lists::add);
-        next(lists);
+        BlockingQueue<ServiceEvent> firstLists = new LinkedBlockingQueue<>();
+        first.subscribe("stock", firstLists::add);
+        next(firstLists);
         stop();
         for (Path file : files()) {
             Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofHours(3))));
@@ -143,6 +143,7 @@ class LocalCacheIT {
 
         RosterClient second = impatient(client());
         BlockingQueue<Optional<Config>> contents = new LinkedBlockingQueue<>();
+        BlockingQueue<ServiceEvent> lists = new LinkedBlockingQueue<>();
         second.configs().subscribe(NAME, contents::add);
         second.subscribe("stock", lists::add);
 

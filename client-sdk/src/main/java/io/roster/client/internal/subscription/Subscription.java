@@ -51,6 +51,7 @@ final class Subscription {
     private boolean isConfirmed;
 
     private boolean isCurrent;
+    private boolean savesLists = true;
     /** Whether the full list was requested. Diffs are ignored until it arrives. */
     private boolean awaitsSnapshot = true;
 
@@ -75,6 +76,10 @@ final class Subscription {
 
     boolean isConfirmed() {
         return isConfirmed;
+    }
+
+    void stopSaving() {
+        savesLists = false;
     }
 
     boolean hasListeners() {
@@ -313,7 +318,7 @@ final class Subscription {
         if (before == null || !ListComparison.areEqual(before, now)) {
             list = now;
             mailboxes.forEach(mailbox -> mailbox.put(now));
-            if (!now.isStale()) {
+            if (savesLists && !now.isStale()) {
                 cache.save(cacheKey, () -> ServiceView.toCache(now));
                 updateLookup(now);
             }

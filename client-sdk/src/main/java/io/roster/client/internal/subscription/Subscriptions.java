@@ -144,6 +144,11 @@ public final class Subscriptions {
         });
     }
 
+    /** Keeps the present lists in the local cache, so that the next start finds this client's instances in them. */
+    public void stopSaving() {
+        subscriptions.values().forEach(Subscription::stopSaving);
+    }
+
     /** Ends all subscriptions without a message to the server. */
     public void close() {
         subscriptions.values().forEach(Subscription::end);
