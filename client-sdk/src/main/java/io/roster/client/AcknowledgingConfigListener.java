@@ -31,6 +31,16 @@ public interface AcknowledgingConfigListener extends ConfigListener {
         }
 
         /**
+         * Reports that the application accepts this version, but does not use all of its values. With a server of
+         * release 0.6 or older, this has the effect of {@link #needsRestart}.
+         *
+         * @param unused the properties whose values it does not use, and why
+         */
+        default void accepted(UnusedProperties unused) {
+            needsRestart(unused.needRestart());
+        }
+
+        /**
          * Reports that the application cannot use this version. If the version belongs to a canary rollout, the rollout
          * is rolled back. The deletion of a configuration cannot be rejected.
          *
