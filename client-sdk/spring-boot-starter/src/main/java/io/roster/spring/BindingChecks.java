@@ -2,24 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import java.lang.reflect.Constructor;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.TypeMismatchException;
-import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.InstanceSupplier;
 import org.springframework.beans.factory.support.RegisteredBean;
@@ -28,14 +25,11 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
-import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
 /**
@@ -66,31 +60,31 @@ final class BindingChecks {
 
     private final ConfigurableApplicationContext context;
     private final List<Runnable> checks = new ArrayList<>();
-    private final Map<String, Object> copies = new HashMap<>();
+    private final BooleanSupplier mayHaveOtherBeans;
 
-    /** Collects the checks that the present environment passes; the others would say nothing about a change. */
-    BindingChecks(ConfigurableApplicationContext context, Collection<ConfigurationPropertiesBean> beans) {
+    /**
+     * Collects the checks that the present environment passes; the others would say nothing about a change.
+     *
+     * @param mayHaveOtherBeans whether a condition's key has changed since the start
+     */
+    BindingChecks(ConfigurableApplicationContext context, BooleanSupplier mayHaveOtherBeans) {
+        this.mayHaveOtherBeans = mayHaveOtherBeans;
         this.context = context;
         BOOT_PROPERTIES.forEach(
                 (name, type) -> add(() -> Binder.get(context.getEnvironment()).bind(name, type)));
-        beans.forEach(bean -> add(() -> bindCopy(bean)));
         ConfigurableListableBeanFactory factory = context.getBeanFactory();
         for (String name : factory.getBeanDefinitionNames()) {
             Class<?> type = factory.getType(name, false);
-            if (type != null && (factory.containsSingleton(name) || isRefreshScoped(factory, name))) {
+            if (type != null && (isPlainSingleton(factory, name) || isRefreshScoped(factory, name))) {
                 addValues(name, ClassUtils.getUserClass(type));
             }
         }
     }
 
-    /** The singletons with {@code @ConfigurationProperties} that exist; it creates no lazy ones. */
-    static List<ConfigurationPropertiesBean> propertiesBeans(ConfigurableApplicationContext context) {
-        ConfigurableListableBeanFactory factory = context.getBeanFactory();
-        return Stream.of(factory.getBeanDefinitionNames())
-                .flatMap(name -> Stream.ofNullable(factory.getSingleton(name))
-                        .map(bean -> ConfigurationPropertiesBean.get(context, bean, name)))
-                .filter(Objects::nonNull)
-                .toList();
+    /** The proxy of a scoped bean is a singleton, too. */
+    static boolean isPlainSingleton(ConfigurableListableBeanFactory factory, String name) {
+        return factory.containsSingleton(name)
+                && !factory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name));
     }
 
     static boolean isRefreshScoped(ConfigurableListableBeanFactory factory, String name) {
@@ -102,9 +96,22 @@ final class BindingChecks {
         checks.forEach(Runnable::run);
     }
 
-    /** A new instance of a bean with the values of the last run, if one can be made. */
-    Optional<Object> copyOf(ConfigurationPropertiesBean bean) {
-        return Optional.ofNullable(copies.get(bean.getName()));
+    /** Adds a properties singleton. The state is null for one that has no setters. */
+    void addBean(ConfigurationPropertiesBean bean, @Nullable BoundBean state) {
+        String name = bean.getName();
+        BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
+        if (state != null) {
+            // The dry run serves beans that cannot be copied. Only a copy shows what setters and validators say.
+            add(() -> state.dryRun(() -> bind(name, bean.getInstance())));
+            Consumer<Object> prepare = definition.getFactoryMethodName() == null ? copy -> {} : state::copyDefaults;
+            add(() -> bindCopy(name, PropertiesBeans.type(bean), prepare));
+        } else if (PropertiesBeans.isValueObject(bean)
+                && definition instanceof AbstractBeanDefinition supplied
+                && supplied.getInstanceSupplier() != null) {
+            // Spring's own supplier uses the application's converters and validators.
+            Supplier<?> supplier = supplied.getInstanceSupplier();
+            add(() -> create(name, supplier));
+        }
     }
 
     private void add(Runnable check) {
@@ -113,18 +120,6 @@ final class BindingChecks {
             checks.add(check);
         } catch (RuntimeException | LinkageError unsuitable) {
             log.debug("a bean cannot be checked before a refresh: {}", ConfigImports.withoutMessage(unsuitable));
-        }
-    }
-
-    private void bindCopy(ConfigurationPropertiesBean bean) {
-        if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
-            // Spring's own supplier uses the application's converters and validators.
-            if (context.getBeanFactory().getBeanDefinition(bean.getName()) instanceof AbstractBeanDefinition definition
-                    && definition.getInstanceSupplier() != null) {
-                create(bean.getName(), definition.getInstanceSupplier());
-            }
-        } else {
-            bindCopy(bean.getName(), ClassUtils.getUserClass(bean.getInstance()));
         }
     }
 
@@ -139,56 +134,51 @@ final class BindingChecks {
     }
 
     /** A copy of a resource, such as a connection pool, would leak. */
-    private void bindCopy(String name, Class<?> type) {
+    private void bindCopy(String name, Class<?> type, Consumer<Object> prepare) {
         if (!AutoCloseable.class.isAssignableFrom(type)) {
             Object copy = BeanUtils.instantiateClass(type);
-            context.getBean(ConfigurationPropertiesBindingPostProcessor.class)
-                    .postProcessBeforeInitialization(copy, name);
-            copies.put(name, copy);
+            prepare.accept(copy);
+            bind(name, copy);
         }
+    }
+
+    private void bind(String name, Object instance) {
+        context.getBean(ConfigurationPropertiesBindingPostProcessor.class)
+                .postProcessBeforeInitialization(instance, name);
     }
 
     private void addValues(String name, Class<?> type) {
-        if (isRefreshScoped(context.getBeanFactory(), name)
+        ConfigurableListableBeanFactory factory = context.getBeanFactory();
+        if (isRefreshScoped(factory, name)
                 && context.findAnnotationOnBean(name, ConfigurationProperties.class) != null) {
-            add(() -> bindCopy(name, type));
+            add(() -> bindCopy(name, type, copy -> {}));
         }
-        try {
-            ReflectionUtils.doWithFields(
-                    type,
-                    field -> addValue(name, field.getAnnotation(Value.class), new DependencyDescriptor(field, true)));
-            for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-                for (int i = 0; i < constructor.getParameterCount(); i++) {
-                    MethodParameter parameter = new MethodParameter(constructor, i);
-                    addValue(
-                            name,
-                            parameter.getParameterAnnotation(Value.class),
-                            new DependencyDescriptor(parameter, true));
+        Placeholders placeholders = Placeholders.of(factory, name);
+        placeholders.texts().forEach(text -> addValue(name, text, () -> factory.resolveEmbeddedValue(text)));
+        placeholders.values().forEach((target, text) -> {
+            // An expression may have effects, so only its placeholders are checked.
+            if (!text.contains("#{")) {
+                addValue(name, text, () -> factory.resolveDependency(target, name));
+            }
+        });
+    }
+
+    private void addValue(String name, String text, Runnable resolution) {
+        ConfigurableListableBeanFactory factory = context.getBeanFactory();
+        add(() -> {
+            try {
+                resolution.run();
+            } catch (TypeMismatchException wrongType) {
+                // Without a cause, so that the reason for operators names the property.
+                throw new IllegalArgumentException(text + ": " + wrongType.getMessage());
+            } catch (IllegalArgumentException missing) {
+                // Otherwise the singleton keeps its value, and the next start may not create it.
+                if (isRefreshScoped(factory, name)
+                        || Conditions.isCertain(factory, name)
+                        || !mayHaveOtherBeans.getAsBoolean()) {
+                    throw missing;
                 }
             }
-        } catch (IllegalStateException | LinkageError missingClass) {
-            log.debug("{} cannot be checked before a refresh", name, missingClass);
-        }
-    }
-
-    /** An expression may have effects, so it is not checked. */
-    private void addValue(String name, @Nullable Value value, DependencyDescriptor target) {
-        if (value != null && !value.value().contains("#{")) {
-            add(() -> resolve(name, value, target));
-        }
-    }
-
-    private void resolve(String name, Value value, DependencyDescriptor target) {
-        try {
-            context.getBeanFactory().resolveDependency(target, name);
-        } catch (TypeMismatchException wrongType) {
-            // Without a cause, so that the reason for operators names the property.
-            throw new IllegalArgumentException(value.value() + ": " + wrongType.getMessage());
-        } catch (IllegalArgumentException missing) {
-            // A singleton keeps its value, and the next start may not create it.
-            if (isRefreshScoped(context.getBeanFactory(), name)) {
-                throw missing;
-            }
-        }
+        });
     }
 }

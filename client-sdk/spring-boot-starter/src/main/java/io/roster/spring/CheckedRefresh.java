@@ -2,40 +2,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
+import org.springframework.cloud.bootstrap.encrypt.EnvironmentDecryptApplicationInitializer;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.PriorityOrdered;
-import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.util.ClassUtils;
 
 /**
  * Spring Cloud's refresh, whole or not at all. The new values are checked before a bean gets them. If the refresh fails
- * all the same, environment and beans get their former values back. One thread at a time, which holds {@link #lock}.
+ * all the same, a second one brings the former values back. One thread at a time, which holds {@link #lock}.
  */
-final class CheckedRefresh implements Refresher, ApplicationListener<EnvironmentChangeEvent>, PriorityOrdered {
-
+final class CheckedRefresh implements Refresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
     private final ConfigurableApplicationContext context;
+    private final BoundBeans bound;
 
-    /** The refresh that this class has started, if one runs. */
-    private volatile @Nullable Attempt attempt;
+    /** The refresh that this class has started, on its thread. */
+    @SuppressWarnings("ThreadLocalUsage") // Each application has its own.
+    private final ThreadLocal<Attempt> attempt = new ThreadLocal<>();
 
-    CheckedRefresh(ConfigurableApplicationContext context) {
+    private @Nullable LogLevels logLevels;
+
+    CheckedRefresh(ConfigurableApplicationContext context, BoundBeans bound) {
         this.context = context;
+        this.bound = bound;
     }
 
     @Override
@@ -47,24 +49,31 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
     public boolean rebinds(ConfigurationPropertiesBean bean) {
         ConfigurationPropertiesRebinder rebinder =
                 context.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
-        if (rebinder == null || bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
-            return false;
-        }
-        Set<String> never = rebinder.getNeverRefreshable();
-        return !never.contains(bean.getName())
-                && !never.contains(ClassUtils.getUserClass(bean.getInstance()).getName());
+        BoundBean state = bound.of(bean.getInstance());
+        return state != null && !state.hasRefused() && rebinder != null && Rebinder.isRefreshable(bean, rebinder);
     }
 
     @Override
-    public void run(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
-        Attempt started = new Attempt(isOutdated, isWithdrawal);
-        attempt = started;
+    public Set<ConfigurationPropertyName> leftovers() {
+        return bound.leftovers();
+    }
+
+    /** What others' refreshes have changed is not known, so they concern every bean. Any thread. */
+    boolean concerns(ConfigurationPropertiesBean bean) {
+        Attempt running = attempt.get();
+        return running == null || running.before.differ(running.after, PropertiesBeans.names(bean));
+    }
+
+    @Override
+    public void run(ConfigImports imports, PropertyValues atStart) {
+        if (logLevels == null) {
+            logLevels = new LogLevels(context, imports.startup().reads().initialLevels());
+        }
+        Attempt started = new Attempt(imports, atStart, logLevels);
+        attempt.set(started);
         try {
-            context.getBean(ContextRefresher.class).refresh();
-            started.createScopedBeans();
-            GatewayRefresh.checkRoutes(context);
+            started.run();
         } catch (Throwable failure) {
-            attempt = null;
             try {
                 started.undo();
             } catch (RuntimeException second) {
@@ -72,24 +81,22 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
             }
             throw failure;
         } finally {
-            attempt = null;
+            attempt.remove();
         }
     }
 
-    /** Runs after the environment has changed, and before the other listeners. */
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
-        Attempt running = attempt;
-        if (running != null && running.thread.equals(Thread.currentThread())) {
-            attempt = null;
-            running.check(event.getKeys());
+        Attempt running = attempt.get();
+        if (running != null && !running.hasReachedBeans && event.getSource().equals(context)) {
+            running.check();
         }
-        GatewayRefresh.protectLocator(context);
     }
 
+    /** Only listeners that complete the environment come earlier, such as Jasypt's. */
     @Override
     public int getOrder() {
-        return HIGHEST_PRECEDENCE;
+        return HIGHEST_PRECEDENCE + 1;
     }
 
     @Override
@@ -98,82 +105,79 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
     }
 
     private final class Attempt {
-
-        private final Thread thread = Thread.currentThread();
-        private final MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        private final ConfigurableEnvironment environment = context.getEnvironment();
+        private final MutablePropertySources sources = environment.getPropertySources();
         private final List<PropertySource<?>> formerSources = sources.stream().toList();
-        private final Collection<ConfigurationPropertiesBean> beans = BindingChecks.propertiesBeans(context);
-        private final BindingChecks checks = new BindingChecks(context, beans);
-        private final FormerValues formerValues = new FormerValues();
-        private final Set<String> changedKeys = new HashSet<>();
-        private final Predicate<PropertySource<?>> isOutdated;
-        private final LogLevels logLevels = new LogLevels(context);
-        private final boolean isWithdrawal;
+        private final PropertyValues before = new PropertyValues(formerSources);
+        private final ConfigImports imports;
+        private final LogLevels levels;
+        private final List<PropertySource<?>> nextSources;
+        private final BindingChecks checks;
+        private PropertyValues after;
         private boolean hasReachedBeans;
 
-        Attempt(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal) {
-            this.isWithdrawal = isWithdrawal;
-            this.isOutdated = isOutdated;
+        Attempt(ConfigImports imports, PropertyValues atStart, LogLevels levels) {
+            this.imports = imports;
+            this.levels = levels;
+            nextSources = NextSources.read(context, imports.startup());
+            ImportCheck.run(Startup.environmentOf(nextSources), imports.readAgain());
+            after = new PropertyValues(nextSources);
+            checks = new BindingChecks(context, () -> Conditions.of(context).differ(atStart, after));
+            PropertiesBeans.of(context).stream()
+                    .filter(bean -> before.differ(after, PropertiesBeans.names(bean)))
+                    .forEach(bean -> checks.addBean(bean, bound.of(bean.getInstance())));
         }
 
-        @SuppressWarnings("ReferenceEquality") // Property sources are equal if their names are.
-        void check(Set<String> keys) {
-            changedKeys.addAll(keys);
-            for (PropertySource<?> former : formerSources) {
-                if (isOutdated.test(former) && sources.get(former.getName()) == former) {
-                    sources.remove(former.getName());
-                    if (former instanceof EnumerablePropertySource<?> document) {
-                        changedKeys.addAll(List.of(document.getPropertyNames()));
-                    }
-                }
+        void run() {
+            try {
+                refreshTo(nextSources);
+            } finally {
+                imports.startup().reads().stop(environment);
             }
+            createScopedBeans();
+            GatewayRoutes.check(context);
+        }
+
+        /** Runs after the environment has changed, and before the beans do. */
+        void check() {
+            after = new PropertyValues(sources);
             checks.run();
-            beans.forEach(bean -> formerValues.add(bean, changedKeys));
-            logLevels.save();
+            levels.saveDefaults();
             hasReachedBeans = true;
-            if (isWithdrawal) {
-                List<String> removed = changedKeys.stream()
-                        .filter(key -> !context.getEnvironment().containsProperty(key))
-                        .toList();
-                beans.forEach(bean -> checks.copyOf(bean).ifPresent(copy -> RemovedValues.reset(bean, copy, removed)));
-                logLevels.resetRemoved();
+            imports.startup().reads().startRefresh(environment);
+        }
+
+        void undo() {
+            if (hasReachedBeans) {
+                refreshTo(formerSources);
+            } else {
+                Sources.replace(sources, formerSources);
+                // Setters that write static fields have kept the checked values.
+                checks.run();
             }
+        }
+
+        private void refreshTo(List<PropertySource<?>> wanted) {
+            new ContextRefresher(context, context.getBean(RefreshScope.class), new RefreshProperties()) {
+                @Override
+                protected void updateEnvironment() {
+                    Sources.replace(sources, wanted);
+                    // With a bootstrap context, this bean decrypts {cipher} values instead of a post-processor.
+                    context.getBeanProvider(EnvironmentDecryptApplicationInitializer.class)
+                            .ifUnique(decryption -> decryption.initialize(context));
+                }
+            }.refresh();
+            levels.apply();
         }
 
         /** As at the start. Spring would create them at their next use, and fail only then. */
-        void createScopedBeans() {
+        private void createScopedBeans() {
             ConfigurableListableBeanFactory factory = context.getBeanFactory();
             for (String name : factory.getBeanDefinitionNames()) {
                 if (BindingChecks.isRefreshScoped(factory, name)
                         && !factory.getBeanDefinition(name).isLazyInit()) {
                     factory.getBean(name);
                 }
-            }
-        }
-
-        void undo() {
-            sources.stream()
-                    .filter(each -> !formerSources.contains(each))
-                    .forEach(added -> sources.remove(added.getName()));
-            String previous = null;
-            for (PropertySource<?> former : formerSources) {
-                if (sources.contains(former.getName())) {
-                    sources.replace(former.getName(), former);
-                } else if (previous == null) {
-                    sources.addFirst(former);
-                } else {
-                    sources.addAfter(previous, former);
-                }
-                previous = former.getName();
-            }
-            if (hasReachedBeans) {
-                formerValues.restore();
-                context.publishEvent(new EnvironmentChangeEvent(context, changedKeys));
-                logLevels.restore();
-                context.getBean(RefreshScope.class).refreshAll();
-            } else {
-                // Setters that write static fields have kept the checked values.
-                checks.run();
             }
         }
     }

@@ -23,23 +23,37 @@ import org.springframework.core.io.ByteArrayResource;
 /** Reads a content as YAML, JSON, XML or properties, by its name or its type. Stateless; thread: any. */
 final class ConfigFormats {
 
+    enum Format {
+        JSON,
+        YAML,
+        XML,
+        PROPERTIES
+    }
+
     private ConfigFormats() {}
+
+    static Format of(String name, Config config) {
+        if (name.endsWith(".json") || config.type().equals("json")) {
+            return Format.JSON;
+        }
+        if (name.matches(".*\\.ya?ml") || config.type().equals("yaml")) {
+            return Format.YAML;
+        }
+        boolean isXml = (name.endsWith(".xml") || config.type().equals("xml"))
+                && markup(config).startsWith("<");
+        return isXml ? Format.XML : Format.PROPERTIES;
+    }
 
     /** One property source for each document. */
     static List<PropertySource<?>> parse(String name, Config config) {
         String content = config.content();
         try {
-            if (name.endsWith(".json") || config.type().equals("json")) {
-                return json(name, content);
-            }
-            if (name.matches(".*\\.ya?ml") || config.type().equals("yaml")) {
-                return yaml(name, content);
-            }
-            String markup = content.replaceFirst("^\uFEFF", "").strip();
-            if ((name.endsWith(".xml") || config.type().equals("xml")) && markup.startsWith("<")) {
-                return List.of(new MapPropertySource(name, XmlProperties.parse(markup)));
-            }
-            return properties(name, content);
+            return switch (of(name, config)) {
+                case JSON -> json(name, content);
+                case YAML -> yaml(name, content);
+                case XML -> List.of(new MapPropertySource(name, XmlProperties.parse(markup(config))));
+                case PROPERTIES -> properties(name, content);
+            };
         } catch (IOException | RuntimeException broken) {
             throw new IllegalArgumentException(name + " cannot be parsed: " + broken.getMessage(), broken);
         }
@@ -55,6 +69,10 @@ final class ConfigFormats {
             }
         }
         return values;
+    }
+
+    private static String markup(Config config) {
+        return config.content().replaceFirst("^\uFEFF", "").strip();
     }
 
     private static boolean isActive(PropertySource<?> document, Environment environment) {

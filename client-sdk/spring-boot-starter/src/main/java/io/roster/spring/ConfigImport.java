@@ -23,8 +23,11 @@ import org.springframework.boot.context.config.ConfigDataResourceNotFoundExcepti
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** Reads {@code spring.config.import=roster:app.yaml} and {@code roster:GROUP/app.yaml}. Thread: any. */
+@Order(Ordered.HIGHEST_PRECEDENCE) // A preview takes the locations of other resolvers away.
 final class ConfigImport
         implements ConfigDataLocationResolver<ConfigImport.Location>, ConfigDataLoader<ConfigImport.Location> {
 
@@ -43,8 +46,10 @@ final class ConfigImport
         private final @Nullable ConfigImports imports;
         private final ConfigName name;
         private final boolean isOptional;
+        private final boolean isEnabled;
 
-        private Location(Binder binder, ConfigName name, boolean isOptional) {
+        private Location(Binder binder, ConfigName name, boolean isOptional, boolean isEnabled) {
+            this.isEnabled = isEnabled;
             this.properties = RosterProperties.of(binder);
             this.factory = new ClientFactory(
                     properties, RosterProperties.application(binder), new PropertiesConnectionDetails(binder, null));
@@ -80,10 +85,14 @@ final class ConfigImport
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(PREFIX);
+        if (location.hasPrefix(PREFIX)) {
+            return true;
+        }
+        ConfigImports imports = ImportLifecycle.find(context.getBinder());
+        return imports != null && imports.startup().preview().skips(location);
     }
 
-    /** Nothing yet: the file of a profile may name another server. */
+    /** Nothing yet: the active profiles decide where an import comes from. */
     @Override
     public List<Location> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();
@@ -92,14 +101,25 @@ final class ConfigImport
     @Override
     public List<Location> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        Binder binder = context.getBinder();
+        Binder soFar = context.getBinder();
+        ConfigImports imports = ImportLifecycle.find(soFar);
+        Optional<Binder> complete = imports == null
+                ? Optional.of(soFar)
+                : imports.startup().preview().complete(soFar, profiles, log);
+        boolean isEnabled = RosterProperties.of(soFar).enabled();
+        return complete.map(binder -> locations(binder, location, profiles, isEnabled))
+                .orElse(List.of());
+    }
+
+    private static List<Location> locations(
+            Binder binder, ConfigDataLocation location, Profiles profiles, boolean isEnabled) {
         RosterProperties properties = RosterProperties.of(binder);
         ConfigName name = name(location.getNonPrefixedValue(PREFIX), properties);
-        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, location.isOptional())));
+        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, location.isOptional(), isEnabled)));
         if (properties.config().importProfiles()) {
-            profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
+            profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true, isEnabled)));
         }
-        if (!properties.enabled()) {
+        if (!isEnabled) {
             return all;
         }
         for (Location each : all) {
@@ -115,7 +135,7 @@ final class ConfigImport
         return all;
     }
 
-    private static ConfigName name(String path, RosterProperties properties) {
+    static ConfigName name(String path, RosterProperties properties) {
         if (path.contains("?")) {
             Matcher group = GROUP_PARAMETER.matcher(path);
             throw new SetupException("spring.config.import: " + PREFIX + path + " (expected: " + PREFIX
@@ -136,7 +156,7 @@ final class ConfigImport
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Location location) {
-        if (!location.properties.enabled()) {
+        if (!location.isEnabled) {
             log.info("skipping " + location + ", because roster.enabled is false");
             if (location.imports != null) {
                 location.imports.skip(location.toString());

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.ssl.SslBundle;
@@ -34,11 +35,16 @@ final class ConfigImports implements AutoCloseable {
     private final Map<Login, RosterClient> clients = new HashMap<>();
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
     private final Set<String> skipped = new ConcurrentSkipListSet<>();
+    private final Startup startup = new Startup();
     private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
     /** Null until the application is ready. */
     private volatile @Nullable RosterConnectionDetails ofContext;
+
+    Startup startup() {
+        return startup;
+    }
 
     /** Returns an import; a new one subscribes in the background. */
     synchronized ImportedConfig open(ConfigName name, ClientFactory factory) {
@@ -90,6 +96,11 @@ final class ConfigImports implements AutoCloseable {
         return List.copyOf(imports.values());
     }
 
+    /** Those that the running refresh has read. */
+    List<ImportedConfig> readAgain() {
+        return all().stream().filter(ImportedConfig::isReadAgain).toList();
+    }
+
     /** How many versions the application has reported as rejected. */
     long rejections() {
         return rejections.sum();
@@ -104,7 +115,7 @@ final class ConfigImports implements AutoCloseable {
     Map<String, String> problems() {
         Map<String, String> problems = new TreeMap<>();
         for (ImportedConfig each : all()) {
-            List<String> keys = each.restartProperties();
+            List<String> keys = each.unused().needRestart();
             if (!keys.isEmpty()) {
                 problems.put(each.toString(), "needs a restart for " + String.join(", ", keys));
             }
@@ -139,6 +150,14 @@ final class ConfigImports implements AutoCloseable {
                         : NestedExceptionUtils.getMostSpecificCause(failure)
                                 .toString()
                                 .replaceAll("\\s+", " "));
+    }
+
+    /** Keys with the sources that override them. */
+    static String describe(Map<String, String> overridden) {
+        return overridden.entrySet().stream()
+                .map(each -> each.getKey() + " (set by " + each.getValue() + ")")
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 
     static String withoutMessage(Throwable failure) {

@@ -3,7 +3,9 @@
 package io.roster.spring;
 
 import io.roster.client.Config;
+import io.roster.client.UnusedProperties;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -60,24 +62,33 @@ final class ConfigWatcher implements AutoCloseable {
             return false;
         }
         Object lock = refreshLock == null ? new Object() : refreshLock;
-        RestartNeeds needs = new RestartNeeds(context, refresh, imports.all());
+        UnusedValues unused = new UnusedValues(context, refresh, imports);
+        imports.all().forEach(each -> reportStart(each, unused.overriddenAtStart(each)));
         imports.follow(
                 factory,
                 () -> thread.execute(() -> {
                     synchronized (lock) {
-                        updateAll(imports, needs);
+                        updateAll(imports, unused);
                     }
                 }));
         return true;
     }
 
+    /** An application that starts with a canary does not know the stable version, so any key may be a changed one. */
+    private static void reportStart(ImportedConfig imported, Map<String, String> overridden) {
+        if (!overridden.isEmpty()) {
+            log.info("other property sources override keys of {}: {}", imported, ConfigImports.describe(overridden));
+        }
+        imported.setUnused(new UnusedProperties(List.of(), false, imported.stable() == null ? overridden : Map.of()));
+    }
+
     /** A rejected content may fit once another import has changed. */
-    private void updateAll(ConfigImports imports, RestartNeeds needs) {
+    private void updateAll(ConfigImports imports, UnusedValues unused) {
         boolean hasChanged;
         do {
             hasChanged = false;
             for (ImportedConfig each : imports.all()) {
-                hasChanged |= update(imports, each, needs);
+                hasChanged |= update(imports, each, unused);
             }
             if (hasChanged) {
                 imports.all().forEach(ImportedConfig::retry);
@@ -86,7 +97,7 @@ final class ConfigWatcher implements AutoCloseable {
     }
 
     /** Returns whether an imported configuration has changed. */
-    private boolean update(ConfigImports imports, ImportedConfig imported, RestartNeeds needs) {
+    private boolean update(ConfigImports imports, ImportedConfig imported, UnusedValues unused) {
         ImportedConfig.Delivery delivered = imported.take();
         if (delivered == null) {
             return false;
@@ -100,23 +111,22 @@ final class ConfigWatcher implements AutoCloseable {
             imported.accept();
             return false;
         }
-        return apply(imports, imported, next, needs);
+        return apply(imports, imported, next, unused);
     }
 
     private boolean apply(
-            ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next, RestartNeeds needs) {
+            ConfigImports imports, ImportedConfig imported, ImportedConfig.Delivery next, UnusedValues unused) {
         long revision = next.config().map(Config::revision).orElse(0L);
         ImportedConfig.Delivery former = imported.inUse();
-        boolean isWithdrawal = next.config().isEmpty() || (former != null && former.isCanary());
         List<ImportedConfig> formerImports = imports.all();
-        int reads = imported.reads();
+        formerImports.forEach(ImportedConfig::expectRead);
         imported.use(next);
         try {
             ciphertext.check(imports.all());
             if (refresh == null) {
                 next.config().ifPresent(config -> ConfigFormats.parse(imported.toString(), config));
             } else {
-                refresh.run(source -> imported.reads() > reads && imported.owns(source), isWithdrawal);
+                refresh.run(imports, unused.atStart());
             }
         } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
             String reason = imports.reason(unusable);
@@ -131,28 +141,50 @@ final class ConfigWatcher implements AutoCloseable {
                     logged);
             return false;
         }
-        if (refresh == null || imported.reads() > reads) {
-            ciphertext.mark(imports.all(), imported);
-            needs.find(imports.all()).forEach(ImportedConfig::setRestartProperties);
-            imported.accept();
-            String keys = String.join(", ", imported.restartProperties());
-            if (!keys.isEmpty()) {
-                String change = next.config().isPresent() ? "changed to revision " + revision : "was removed";
-                log.warn("{} {}, but the application needs a restart for {}", imported, change, keys);
-            } else if (next.config().isPresent()) {
-                log.info("applied revision {} of {}", revision, imported);
-            } else {
-                log.info("{} was removed, so its properties are no longer set", imported);
-            }
-        } else {
-            imports.remove(imported);
-            log.warn(
-                    "changes to {} are ignored, because the refresh did not find it in"
-                            + " spring.config.import. If you still need it, declare the import in a file such as"
-                            + " application.yml.",
-                    imported);
+        if (refresh != null) {
+            followNestedImports(imports, formerImports);
         }
+        ciphertext.mark(imports.all(), imported);
+        unused.find().forEach(ImportedConfig::setUnused);
+        imported.accept();
+        logOutcome(imported, revision);
         return true;
+    }
+
+    /** A refresh repeats the startup, so an import that it has not read is no longer declared anywhere. */
+    private static void followNestedImports(ConfigImports imports, List<ImportedConfig> former) {
+        for (ImportedConfig each : imports.all()) {
+            if (!each.isReadAgain()) {
+                imports.remove(each);
+                log.warn("stopped listening to {}, because spring.config.import no longer names it", each);
+            } else if (!former.contains(each)) {
+                each.logImport();
+            }
+        }
+    }
+
+    /** The revision is 0 after a removal. */
+    private static void logOutcome(ImportedConfig imported, long revision) {
+        UnusedProperties unused = imported.unused();
+        String change = revision == 0 ? "was removed" : "changed to revision " + revision;
+        if (!unused.needRestart().isEmpty()) {
+            log.warn(
+                    "{} {}, but the application needs a restart for {}",
+                    imported,
+                    change,
+                    String.join(", ", unused.needRestart()));
+        } else if (revision == 0) {
+            log.info("{} was removed, so its properties are no longer set", imported);
+        } else {
+            log.info("applied revision {} of {}", revision, imported);
+        }
+        if (!unused.overridden().isEmpty()) {
+            log.warn(
+                    "{} {}, but other property sources override {}",
+                    imported,
+                    change,
+                    ConfigImports.describe(unused.overridden()));
+        }
     }
 
     @Override

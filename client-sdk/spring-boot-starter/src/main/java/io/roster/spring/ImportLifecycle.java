@@ -36,9 +36,9 @@ import org.springframework.core.env.MutablePropertySources;
 final class ImportLifecycle implements ApplicationListener<SpringApplicationEvent>, Ordered {
 
     /** Spring Cloud copies only this property source and the command line into the environment of a refresh. */
-    private static final String DEFAULTS = "defaultProperties";
+    static final String DEFAULTS = "defaultProperties";
 
-    private static final String ID = "io.roster.imports-id";
+    static final String ID = "io.roster.imports-id";
 
     /**
      * By {@link #ID}. It is static because Spring loads configurations outside of the application's context, and its
@@ -57,10 +57,10 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         return OPEN.get(binder.bind(ID, String.class).orElse(""));
     }
 
-    /** Just before the listener that processes the imports. */
+    /** Just before Spring Cloud's bootstrap context starts, which shares the imports. */
     @Override
     public int getOrder() {
-        return HIGHEST_PRECEDENCE + 9;
+        return HIGHEST_PRECEDENCE + 4;
     }
 
     @Override
@@ -72,7 +72,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
     public synchronized void onApplicationEvent(SpringApplicationEvent event) {
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
             application = event.getSpringApplication();
-            open(prepared.getEnvironment().getPropertySources());
+            open(prepared.getEnvironment());
         }
         ConfigImports imports = OPEN.get(id);
         if (imports == null || !event.getSpringApplication().equals(application)) {
@@ -83,12 +83,14 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             close(id);
         } else if (event instanceof ApplicationPreparedEvent prepared) {
             attach(id, imports, prepared.getApplicationContext());
+            imports.all().forEach(ImportedConfig::logImport);
             checkSwitch(imports, prepared.getApplicationContext().getEnvironment());
-            checkCiphertext(imports, prepared.getApplicationContext().getEnvironment());
+            checkImports(imports, prepared.getApplicationContext().getEnvironment());
         } else if (event instanceof ApplicationStartedEvent started
                 && !imports.all().isEmpty()) {
-            // A runner may never return.
             ConfigurableApplicationContext context = started.getApplicationContext();
+            imports.startup().reads().stop(context.getEnvironment());
+            // A runner may never return.
             Duration patience =
                     RosterProperties.of(Binder.get(context.getEnvironment())).timeout();
             CompletableFuture.delayedExecutor(
@@ -103,11 +105,12 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         }
     }
 
-    private void open(MutablePropertySources sources) {
+    private void open(ConfigurableEnvironment environment) {
         // The start of Spring Cloud's bootstrap context says nothing about a content.
-        if (sources.contains("bootstrap")) {
+        if (Sources.isBootstrap(environment)) {
             return;
         }
+        MutablePropertySources sources = environment.getPropertySources();
         id = UUID.randomUUID().toString();
         isReady = false;
         OPEN.put(id, new ConfigImports());
@@ -153,9 +156,10 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         }
     }
 
-    /** Before the first bean exists: it may send the ciphertext to a database. */
-    private static void checkCiphertext(ConfigImports imports, ConfigurableEnvironment environment) {
+    /** Before the first bean exists: it may connect to another stage's database, or send it ciphertext. */
+    private static void checkImports(ConfigImports imports, ConfigurableEnvironment environment) {
         if (!imports.all().isEmpty()) {
+            ImportCheck.run(environment, imports.all());
             Ciphertext ciphertext = new Ciphertext(
                     environment,
                     RosterProperties.of(Binder.get(environment)).config().ciphertext());
@@ -170,9 +174,9 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             return;
         }
         isReady = true;
-        imports.all().forEach(ImportedConfig::accept);
         var watchers = context.getBeansOfType(ConfigWatcher.class).values();
         if (watchers.isEmpty() || !watchers.iterator().next().start(imports)) {
+            imports.all().forEach(ImportedConfig::accept);
             close(id);
         }
     }

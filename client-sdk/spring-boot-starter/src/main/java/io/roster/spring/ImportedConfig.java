@@ -10,9 +10,10 @@ import io.roster.client.Configs;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
 import io.roster.client.ServerStatus;
+import io.roster.client.UnusedProperties;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -58,6 +59,7 @@ final class ImportedConfig {
             Optional<String> rejection,
             Optional<Duration> cacheAge,
             List<String> restartProperties,
+            Map<String, String> overriddenProperties,
             List<String> sealedProperties) {}
 
     private final ConfigName name;
@@ -76,12 +78,13 @@ final class ImportedConfig {
     /** The last content that was applied and is no canary. */
     private @Nullable Delivery stable;
 
-    private List<String> restartProperties = List.of();
+    private UnusedProperties unused = UnusedProperties.NONE;
     private List<String> sealedProperties = List.of();
     private boolean existedAtStart;
     private boolean isNamed;
     private boolean hasSeenSecrets;
-    private int reads;
+    private boolean isRead;
+    private boolean isReadAgain;
 
     ImportedConfig(ConfigName name, LongAdder rejections, Runnable onDelivery) {
         this.name = name;
@@ -125,9 +128,12 @@ final class ImportedConfig {
     Optional<Config> read() {
         Throwable failure = first.handle((done, failed) -> failed).join();
         synchronized (this) {
-            if (reads++ == 0) {
+            isReadAgain = true;
+            if (!isRead) {
+                isRead = true;
                 inUse = pending;
                 existedAtStart = inUse != null && inUse.config().isPresent();
+                rememberStable();
             }
             if (inUse == null && failure instanceof RuntimeException unread) {
                 throw unread;
@@ -139,6 +145,10 @@ final class ImportedConfig {
     /** The application imports it by its name, not only as the variant for a profile. */
     synchronized void markNamed() {
         isNamed = true;
+    }
+
+    synchronized boolean isNamed() {
+        return isNamed;
     }
 
     /** Whether any content so far had decrypted secrets. Beans may still hold those of an earlier one. */
@@ -153,9 +163,7 @@ final class ImportedConfig {
     /** What the application must use after a delivery. The stable content of a named import outlasts its deletion. */
     synchronized Delivery target(Delivery next) {
         // Not when it is applied: a canary may be promoted later.
-        if (inUse != null && inUse.config().isPresent() && !inUse.isCanary()) {
-            stable = inUse;
-        }
+        rememberStable();
         return next.config().isEmpty() && isNamed && stable != null ? stable : next;
     }
 
@@ -166,8 +174,39 @@ final class ImportedConfig {
         }
     }
 
-    synchronized int reads() {
-        return reads;
+    /** The stable version before the last delivery; null if the application has had none. */
+    synchronized @Nullable Delivery stable() {
+        return stable;
+    }
+
+    private synchronized void rememberStable() {
+        if (inUse != null && inUse.config().isPresent() && !inUse.isCanary()) {
+            stable = inUse;
+        }
+    }
+
+    /** Before a refresh. */
+    synchronized void expectRead() {
+        isReadAgain = false;
+    }
+
+    synchronized boolean isReadAgain() {
+        return isReadAgain;
+    }
+
+    /** An import that could not be read has logged that already. */
+    void logImport() {
+        Delivery used = inUse();
+        if (used != null) {
+            used.config()
+                    .ifPresentOrElse(
+                            config -> log.info(
+                                    "imported revision {} of {} as {}",
+                                    config.revision(),
+                                    this,
+                                    ConfigFormats.of(toString(), config)),
+                            () -> log.info("the optional {} does not exist", this));
+        }
     }
 
     /** Removes and returns the last delivery; null if there is no new one. */
@@ -192,16 +231,16 @@ final class ImportedConfig {
         report();
     }
 
-    /** Sets the keys of the content in use that need a restart. Another import can change them, by overriding one. */
-    synchronized void setRestartProperties(Collection<String> keys) {
-        restartProperties = List.copyOf(keys);
+    /** Sets the keys of the content in use that have no effect. Another import can change them, by overriding one. */
+    synchronized void setUnused(UnusedProperties keys) {
+        unused = keys;
         if (rejection == null) {
             report();
         }
     }
 
-    synchronized List<String> restartProperties() {
-        return restartProperties;
+    synchronized UnusedProperties unused() {
+        return unused;
     }
 
     /** Sets the keys of the content in use that have ciphertext. The server gets them with the next report. */
@@ -219,7 +258,7 @@ final class ImportedConfig {
             return;
         }
         if (sealedProperties.isEmpty()) {
-            inUse.acknowledgement().needsRestart(restartProperties);
+            inUse.acknowledgement().accepted(unused);
         } else {
             sendRejection(inUse, "the application runs with " + Ciphertext.describe(sealedProperties));
         }
@@ -251,7 +290,8 @@ final class ImportedConfig {
                 used.filter(Delivery::isCanary).isPresent(),
                 Optional.ofNullable(rejection),
                 current.flatMap(each -> each.configs.cacheAge(name)),
-                restartProperties,
+                unused.needRestart(),
+                unused.overridden(),
                 sealedProperties);
     }
 

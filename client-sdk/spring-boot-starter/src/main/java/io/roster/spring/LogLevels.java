@@ -4,71 +4,81 @@ package io.roster.spring;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggerGroup;
+import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The log levels around one refresh. Spring Cloud sets levels, but never takes one back. Not thread-safe. */
+/**
+ * Gives the loggers the levels of a new start. Spring Cloud sets levels, but never takes one back, and knows no groups.
+ * One thread at a time.
+ */
 final class LogLevels {
+    static final String PREFIX = "logging.level";
 
     private final ConfigurableApplicationContext context;
-    private final LoggingSystem system = LoggingSystem.get(LoggingSystem.class.getClassLoader());
-    private final Set<String> formerLoggers;
-    private final Map<String, @Nullable LogLevel> saved = new HashMap<>();
 
-    /** Before the environment changes. */
-    LogLevels(ConfigurableApplicationContext context) {
+    /** For each logger that the environment names, the level that it has otherwise; null if it inherits one. */
+    private final Map<String, @Nullable LogLevel> defaults = new HashMap<>();
+
+    /** Before the first refresh. */
+    LogLevels(ConfigurableApplicationContext context, Map<String, LogLevel> initial) {
         this.context = context;
-        formerLoggers = loggers();
+        wanted().keySet().forEach(name -> defaults.put(name, initial.get(name)));
     }
 
-    /** After the environment has changed, and before the levels do. */
-    void save() {
-        for (String name : loggers()) {
-            LoggerConfiguration logger = system.getLoggerConfiguration(name);
-            saved.put(name, logger == null ? null : logger.getConfiguredLevel());
-        }
-    }
-
-    void restore() {
-        saved.forEach(system::setLogLevel);
-    }
-
-    /** Loggers that the environment no longer names inherit their level. */
-    void resetRemoved() {
-        for (String name : formerLoggers) {
-            if (!saved.containsKey(name)) {
-                system.setLogLevel(name, name.equals(LoggingSystem.ROOT_LOGGER_NAME) ? LogLevel.INFO : null);
+    /** The loggers that have a level of their own. */
+    static Map<String, LogLevel> configured() {
+        Map<String, LogLevel> levels = new HashMap<>();
+        for (LoggerConfiguration logger : system().getLoggerConfigurations()) {
+            try {
+                Optional.ofNullable(logger.getConfiguredLevel())
+                        .ifPresent(level -> levels.put(logger.getName(), level));
+            } catch (IllegalStateException customLevel) {
+                // Spring cannot set a custom level of Log4j, so this logger falls back to its parent's.
             }
         }
+        return levels;
     }
 
-    /** Whether a key names a logger that has another level than {@link #resetRemoved} would give it. */
-    static boolean isSet(String key) {
-        String prefix = "logging.level.";
-        if (!key.startsWith(prefix)) {
-            return false;
-        }
-        String name = key.substring(prefix.length());
-        boolean isRoot = name.equalsIgnoreCase("root");
-        LoggerConfiguration logger = LoggingSystem.get(LoggingSystem.class.getClassLoader())
-                .getLoggerConfiguration(isRoot ? LoggingSystem.ROOT_LOGGER_NAME : name);
-        return logger != null && logger.getConfiguredLevel() != (isRoot ? LogLevel.INFO : null);
+    /** After the environment has changed, and before Spring Cloud sets its levels. */
+    void saveDefaults() {
+        Map<String, LogLevel> present = configured();
+        wanted().keySet().stream()
+                .filter(name -> !defaults.containsKey(name))
+                .forEach(name -> defaults.put(name, present.get(name)));
     }
 
-    private Set<String> loggers() {
-        return Binder.get(context.getEnvironment())
-                .bind("logging.level", Bindable.mapOf(String.class, String.class))
+    void apply() {
+        LoggingSystem system = system();
+        Map<String, LogLevel> wanted = wanted();
+        defaults.forEach((name, otherwise) -> system.setLogLevel(name, wanted.getOrDefault(name, otherwise)));
+        defaults.keySet().retainAll(wanted.keySet());
+    }
+
+    private Map<String, LogLevel> wanted() {
+        Map<String, LogLevel> levels = new HashMap<>();
+        LoggerGroups groups = context.getBeanProvider(LoggerGroups.class).getIfUnique(LoggerGroups::new);
+        Binder.get(context.getEnvironment())
+                .bind(PREFIX, Bindable.mapOf(String.class, LogLevel.class))
                 .orElse(Map.of())
-                .keySet()
-                .stream()
-                .map(name -> name.equalsIgnoreCase("root") ? LoggingSystem.ROOT_LOGGER_NAME : name)
-                .collect(Collectors.toSet());
+                .forEach((name, level) -> {
+                    levels.put(name.equalsIgnoreCase("root") ? LoggingSystem.ROOT_LOGGER_NAME : name, level);
+                    LoggerGroup group = groups.get(name);
+                    if (group != null) {
+                        group.getMembers().forEach(member -> levels.put(member, level));
+                    }
+                });
+        return levels;
+    }
+
+    private static LoggingSystem system() {
+        return LoggingSystem.get(LoggingSystem.class.getClassLoader());
     }
 }

@@ -19,7 +19,7 @@ final class PropertiesConnectionDetails implements RosterConnectionDetails {
     PropertiesConnectionDetails(Binder binder, @Nullable SslBundles bundles) {
         properties = RosterProperties.of(binder);
         String name = properties.ssl().bundle();
-        if (name == null || name.isBlank()) {
+        if (name == null) {
             bundle = null;
         } else {
             bundle = new ReloadedBundle(name, () -> bundles == null ? ReloadedBundle.define(name, binder) : bundles);
@@ -49,7 +49,7 @@ final class PropertiesConnectionDetails implements RosterConnectionDetails {
     @Override
     public @Nullable Path getTokenFile() {
         String file = properties.tokenFile();
-        return file == null || file.isBlank() ? null : Path.of(file);
+        return file == null ? null : Path.of(file);
     }
 
     @Override

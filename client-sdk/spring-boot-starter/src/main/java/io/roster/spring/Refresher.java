@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import java.util.function.Predicate;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.core.env.PropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /** Spring Cloud's refresh, for classes that must also load without Spring Cloud. */
 interface Refresher {
@@ -15,13 +15,15 @@ interface Refresher {
     Object lock();
 
     /**
-     * Refreshes, or throws the reason against it.
+     * Refreshes with the contents in use, or throws the reason against it.
      *
-     * @param isOutdated selects the sources of the former content; Spring would keep those of removed documents
-     * @param isWithdrawal whether beans and loggers must lose the values that only the former content had
+     * @param atStart the values with which the application has started
      */
-    void run(Predicate<PropertySource<?>> isOutdated, boolean isWithdrawal);
+    void run(ConfigImports imports, PropertyValues atStart);
 
     /** Whether a refresh gives this singleton the new values. */
     boolean rebinds(ConfigurationPropertiesBean bean);
+
+    /** The removed keys whose values a bean still has, because its default cannot be read or set. */
+    Set<ConfigurationPropertyName> leftovers();
 }

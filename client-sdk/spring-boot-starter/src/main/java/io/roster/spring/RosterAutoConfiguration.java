@@ -12,9 +12,12 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -35,6 +38,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  */
 @AutoConfiguration(
         beforeName = {
+            "org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration",
             "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",
             "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
             "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
@@ -112,11 +116,31 @@ public final class RosterAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.context.refresh.ContextRefresher")
+    @ConditionalOnProperty(name = "spring.cloud.refresh.enabled", matchIfMissing = true)
     static class Refresh {
 
         @Bean
-        CheckedRefresh rosterCheckedRefresh(ConfigurableApplicationContext context) {
-            return new CheckedRefresh(context);
+        static BoundBeans rosterBoundBeans(ConfigurableApplicationContext context) {
+            return new BoundBeans(context);
+        }
+
+        @Bean
+        CheckedRefresh rosterCheckedRefresh(ConfigurableApplicationContext context, BoundBeans bound) {
+            return new CheckedRefresh(context, bound);
+        }
+
+        /** Spring Cloud's own beans of these two types have the same names and conditions. */
+        @Bean
+        @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+        static ConfigurationPropertiesBeans configurationPropertiesBeans() {
+            return new ConfigurationPropertiesBeans();
+        }
+
+        @Bean
+        @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+        ConfigurationPropertiesRebinder configurationPropertiesRebinder(
+                ConfigurationPropertiesBeans beans, ApplicationContext context, CheckedRefresh refresh) {
+            return new Rebinder(beans, context, refresh::concerns);
         }
     }
 

@@ -8,6 +8,7 @@ import io.roster.client.ServiceName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
@@ -56,6 +57,7 @@ final class RosterEndpoint {
         fields.put("revision", status.revision());
         fields.put("canary", status.isCanary());
         fields.put("needsRestart", status.restartProperties());
+        fields.put("overridden", new TreeMap<>(status.overriddenProperties()));
         fields.put("ciphertext", status.sealedProperties());
         status.rejection().ifPresent(reason -> fields.put("rejection", reason));
         status.cacheAge().ifPresent(age -> fields.put("cacheAgeSeconds", age.toSeconds()));

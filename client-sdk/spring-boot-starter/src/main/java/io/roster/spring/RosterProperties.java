@@ -5,11 +5,17 @@ package io.roster.spring;
 import io.roster.client.ServiceName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
  * The properties that begin with {@code roster}.
@@ -77,7 +83,7 @@ record RosterProperties(
             @Nullable String directory,
             @DefaultValue("false") boolean secrets) {
         Path path() {
-            return directory == null || directory.isBlank()
+            return directory == null
                     ? Path.of(System.getProperty("user.home"), ".cache", "roster-client")
                     : Path.of(directory);
         }
@@ -88,13 +94,37 @@ record RosterProperties(
      *
      * @param importProfiles whether an import of {@code app.yaml} also imports {@code app-PROFILE.yaml}
      * @param ciphertext what happens if an import has sealed values that the server has not decrypted
+     * @param overridePackagedFiles whether imports win over all configuration files on the class path
+     * @param useFinalEnvironment whether an import must come from where the application's final properties say
+     * @param refreshable the keys and prefixes that need no restart, although the starter is in doubt about them
      */
     record Imports(
             @DefaultValue("false") boolean importProfiles,
-            @DefaultValue("warn") Ciphertext.Policy ciphertext) {}
+            @DefaultValue("warn") Ciphertext.Policy ciphertext,
+            @DefaultValue("false") boolean overridePackagedFiles,
+            @DefaultValue("true") boolean useFinalEnvironment,
+            @DefaultValue List<String> refreshable) {}
 
+    /** An empty value, as from {@code ${NAMESPACE:}}, counts as absent. The entries of maps and lists may be empty. */
     static RosterProperties of(Binder binder) {
-        return binder.bindOrCreate("roster", RosterProperties.class);
+        return binder.bindOrCreate("roster", Bindable.of(RosterProperties.class), new BindHandler() {
+            private final Set<ConfigurationPropertyName> containers = new HashSet<>();
+
+            @Override
+            public <T> @Nullable Bindable<T> onStart(
+                    ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+                Class<?> type = target.getType().toClass();
+                if (Containers.includes(type)) {
+                    containers.add(name);
+                }
+                boolean isEmpty = !type.isRecord()
+                        && !PropertyValues.covers(containers, name)
+                        && binder.bind(name, Bindable.of(String.class))
+                                .map(String::isBlank)
+                                .orElse(false);
+                return isEmpty ? null : target;
+            }
+        });
     }
 
     static String application(Binder binder) {

@@ -365,10 +365,9 @@ class ImportsTest {
     }
 
     @Test
-    void theApplicationsNeverRefreshableBeansStaySoInAGateway() {
+    void theApplicationsNeverRefreshableBeansStaySo() {
         configs.publish("never.yaml", "shop.limit: 1");
         try (var context = start("roster:never.yaml")) {
-            context.getBeanFactory().registerSingleton("discoveryLocatorProperties", new Object());
             publish("never.yaml", "shop.limit: 2", "APPLIED");
             publish(
                     "never.yaml",

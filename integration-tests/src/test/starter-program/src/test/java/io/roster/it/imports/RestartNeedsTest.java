@@ -5,53 +5,36 @@ package io.roster.it.imports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.client.RosterClient;
-import io.roster.junit.RosterExtension;
 import io.roster.spring.RosterAutoConfiguration;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Name;
-import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.backoff.FixedBackOff;
 
 /** An application reports the values that it uses only after a restart. */
-class RestartNeedsTest {
-
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    @RegisterExtension
-    static final RosterExtension roster = new RosterExtension();
-
-    private final RosterClient operator =
-            RosterClient.builder().servers(roster.address()).timeout(PATIENCE).build();
+class RestartNeedsTest extends ReportingTests {
 
     /** It shares its prefix with a bean that is refreshed. */
     @ConfigurationProperties("shop")
@@ -108,61 +91,13 @@ class RestartNeedsTest {
         }
     }
 
-    @AfterEach
-    void close() {
-        operator.close();
-    }
-
     private static ConfigurableApplicationContext start(String imports, String... properties) {
-        return new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties("roster.timeout=1m", "spring.main.banner-mode=off")
+        return application(Application.class)
                 .properties(properties)
                 .run(
                         "--roster.server=" + roster.address(),
                         "--spring.config.import=" + imports,
                         "--server.address=127.0.0.1");
-    }
-
-    /** The only listener, or an empty map. */
-    private static Map<?, ?> listener(String name) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + roster.address() + "/roster.v1.Config/ListListeners"))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\": {\"dataId\": \"" + name + "\"}}"))
-                .build();
-        String body = HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        return JsonParserFactory.getJsonParser().parseMap(body).get("listeners") instanceof List<?> all
-                        && all.size() == 1
-                ? (Map<?, ?>) all.get(0)
-                : Map.of();
-    }
-
-    /** The first report about a revision, so that a wrong one cannot hide behind a later one. */
-    private static Map<?, ?> report(String name, long revision) {
-        return await().atMost(PATIENCE)
-                .until(
-                        () -> listener(name),
-                        each -> Long.toString(revision).equals(each.get("revision"))
-                                && !"STATE_DELIVERED".equals(each.get("state")));
-    }
-
-    private static void assertNeeds(Map<?, ?> report, String... properties) {
-        assertThat(report.get("state"))
-                .as("%s", report)
-                .isEqualTo(properties.length == 0 ? "STATE_APPLIED" : "STATE_NEEDS_RESTART");
-        assertThat(report.get("restartProperties")).isEqualTo(properties.length == 0 ? null : List.of(properties));
-    }
-
-    private long publish(String name, String content, String... needRestart) {
-        long revision = operator.configs().publish(name, content);
-        assertNeeds(report(name, revision), needRestart);
-        return revision;
-    }
-
-    private void publishRejected(String name, String content) {
-        assertThat(report(name, operator.configs().publish(name, content)).get("state"))
-                .isEqualTo("STATE_REJECTED");
     }
 
     @Test
@@ -238,24 +173,93 @@ class RestartNeedsTest {
     }
 
     @Test
-    void aRemovedKeyNeedsARestartWhileItsValueIsInUse() {
+    void aRemovedKeyLeavesItsBeanAndItsLogger() {
         String name = "removed.yaml";
-        operator.configs().publish(name, "{shop.limit: 1, logging.level.removed: debug}");
+        operator.configs().publish(name, "{shop: {limit: 1, banner: a, tags.b.c: d}, logging.level.removed: debug}");
         try (var context = start("roster:" + name)) {
-            ImportsTest.Shop shop = context.getBean(ImportsTest.Shop.class);
-            publish(name, "shop.limit: 1", "logging.level.removed");
-            publish(name, "{shop: {limit: 1, banner: a, tags.b.c: d}, logging.level.removed: info}");
+            publish(name, "shop.limit: 1");
 
-            for (int limit = 2; limit <= 3; limit++) {
-                String content = "{shop.limit: " + limit + ", logging.level.removed: info}";
-                Map<?, ?> report = report(name, operator.configs().publish(name, content));
-                // Only newer versions of Spring Cloud reset a bean.
-                if (shop.getBanner() == null) {
-                    assertNeeds(report);
-                } else {
-                    assertNeeds(report, "shop.banner", "shop.tags.b.c");
-                }
-            }
+            assertThat(context.getBean(ImportsTest.Shop.class).getBanner()).isNull();
+            assertThat(context.getBean(ImportsTest.Shop.class).getTags()).isEmpty();
+            assertThat(LoggerFactory.getLogger("removed").isDebugEnabled()).isFalse();
+        }
+    }
+
+    static class Copiers {
+        @Bean
+        @ConfigurationProperties("library")
+        FixedBackOff library() {
+            return new FixedBackOff();
+        }
+
+        @Bean
+        String copied(Environment environment) {
+            return environment.getProperty("copied.once", "");
+        }
+
+        @Bean
+        ApplicationListener<EnvironmentChangeEvent> follower(Environment environment) {
+            AtomicReference<String> value = new AtomicReference<>(environment.getProperty("copied.again"));
+            return event -> value.set(environment.getProperty("copied.again"));
+        }
+    }
+
+    @Test
+    void whatALibraryOrTheStartupMayHaveCopiedNeedsARestartUnlessItIsListed() {
+        String name = "doubt.yaml";
+        String changed = "library: {interval: 2, unknown: 2}\ncopied: {once: 2, again: 2}\nspring.cloud.x: 2";
+        operator.configs().publish(name, "a: 1");
+        try (var context = application(Application.class, Copiers.class).run("--spring.config.import=roster:" + name)) {
+            publish(name, changed, "copied.once", "library.interval", "spring.cloud.x");
+            assertThat(context.getBean(FixedBackOff.class).getInterval()).isEqualTo(2);
+
+            // A record certainly keeps its value.
+            publish(
+                    name,
+                    changed + "\nshop.max-size: 2\nroster.config.refreshable: library, copied, spring.cloud.x, shop",
+                    "shop.max-size");
+        }
+    }
+
+    static class Required {
+        @Value("${mail.host}")
+        private String host;
+
+        @Bean
+        @ConditionalOnProperty("sms.enabled")
+        String sms(@Value("${sms.port}") int port) {
+            return host + port;
+        }
+    }
+
+    @Test
+    void aVersionWithoutARequiredKeyIsRejectedUnlessItsBeanGoesToo() {
+        String name = "required.yaml";
+        operator.configs().publish(name, "{mail.host: a, sms: {enabled: true, port: 1}}");
+        try (var context =
+                application(Application.class, Required.class).run("--spring.config.import=roster:" + name)) {
+            publishRejected(name, "{mail.server: a, sms: {enabled: true, port: 1}}");
+            publishRejected(name, "{mail.server: a, sms: {enabled: false, port: 1}}");
+            publishRejected(name, "{mail.host: a, sms: {enabled: true}}");
+            publishRejected(name, "{mail.host: a, sms: {enabled: true, port: x}}");
+            assertThat(context.getEnvironment().getProperty("sms.port")).isEqualTo("1");
+
+            publish(name, "mail.host: a", "sms.enabled", "sms.port");
+        }
+    }
+
+    @Test
+    void aNestedImportComesAndGoesWithItsValues() {
+        String name = "outer.yaml";
+        operator.configs().publish("inner.yaml", "{shop.limit: 5, field: 5}");
+        operator.configs().publish(name, "shop.limit: 1");
+        try (var context = start("roster:" + name)) {
+            publish(name, "shop.limit: 1\nspring.config.import: roster:inner.yaml", "spring.config.import");
+            assertThat(context.getBean(ImportsTest.Shop.class).getLimit()).isEqualTo(5);
+
+            publish(name, "shop.limit: 2");
+            assertThat(context.getBean(ImportsTest.Shop.class).getLimit()).isEqualTo(2);
+            await().atMost(PATIENCE).until(() -> listener("inner.yaml").isEmpty());
         }
     }
 

@@ -1,0 +1,94 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Name;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+
+/** A property of an object as Spring Boot's binder sees it, which also takes accessors that are not public. */
+record BeanProperty(
+        Object owner, @Nullable Method getter, @Nullable Method setter) {
+    private static final Pattern ACCESSOR = Pattern.compile("^(get|is|set)(?=.)");
+
+    static Stream<String> names(Class<?> type) {
+        return accessors(type).map(BeanProperty::nameOf).distinct();
+    }
+
+    /** Follows a key from one of its elements on. Empty if it leads nowhere. */
+    static Optional<BeanProperty> find(@Nullable Object owner, ConfigurationPropertyName key, int index) {
+        if (owner == null || index == key.getNumberOfElements()) {
+            return Optional.empty();
+        }
+        ConfigurationPropertyName wanted = key.subName(index).chop(1);
+        List<Method> accessors = accessors(owner.getClass())
+                .filter(each -> PropertyValues.name(nameOf(each)).equals(wanted))
+                .toList();
+        accessors.forEach(Method::trySetAccessible);
+        Method getter = accessors.stream()
+                .filter(each -> each.getParameterCount() == 0)
+                .findFirst()
+                .orElse(null);
+        Method setter = accessors.stream()
+                .filter(each -> each.getParameterCount() == 1)
+                .max(Comparator.comparing(
+                        each -> getter != null && getter.getReturnType().equals(each.getParameterTypes()[0])))
+                .orElse(null);
+        BeanProperty property = new BeanProperty(owner, getter, setter);
+        return index + 1 < key.getNumberOfElements()
+                ? find(property.get(), key, index + 1)
+                : Optional.of(property).filter(unused -> !accessors.isEmpty());
+    }
+
+    @Nullable
+    Object get() {
+        return getter == null ? null : ReflectionUtils.invokeMethod(getter, owner);
+    }
+
+    /** Without a setter, it replaces the field that has the present value. Returns false if there is none. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean set(@Nullable Object value) {
+        if (setter != null) {
+            ReflectionUtils.invokeMethod(setter, owner, new Object[] {value});
+            return true;
+        }
+        Object present = get();
+        ReflectionUtils.doWithFields(
+                owner.getClass(),
+                field -> field.set(owner, value),
+                field -> present != null
+                        && !(owner instanceof Record)
+                        && !Modifier.isStatic(field.getModifiers())
+                        && field.getType().isInstance(value)
+                        && field.trySetAccessible()
+                        && ReflectionUtils.getField(field, owner) == present);
+        return get() == value;
+    }
+
+    private static Stream<Method> accessors(Class<?> type) {
+        return Stream.of(ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type)))
+                .filter(ReflectionUtils.USER_DECLARED_METHODS::matches)
+                .filter(each -> (each.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) == 0)
+                .filter(each -> ACCESSOR.matcher(each.getName()).find())
+                .filter(each -> each.getParameterCount() == (each.getName().startsWith("set") ? 1 : 0));
+    }
+
+    private static String nameOf(Method accessor) {
+        String name = StringUtils.uncapitalizeAsProperty(
+                ACCESSOR.matcher(accessor.getName()).replaceFirst(""));
+        Field field = ReflectionUtils.findField(accessor.getDeclaringClass(), name);
+        Name renamed = field == null ? null : field.getAnnotation(Name.class);
+        return renamed == null ? name : renamed.value();
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.PriorityOrdered;
+
+/** Takes part in each binding of a properties singleton with setters, from its first on. Thread: any. */
+final class BoundBeans implements BeanPostProcessor, PriorityOrdered, ConfigurationPropertiesBindHandlerAdvisor {
+    private final ConfigurableApplicationContext context;
+    private final Map<Object, BoundBean> beans = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    BoundBeans(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    @Nullable
+    BoundBean of(@Nullable Object instance) {
+        return beans.get(instance);
+    }
+
+    Set<ConfigurationPropertyName> leftovers() {
+        Set<ConfigurationPropertyName> all = new HashSet<>();
+        beans.forEach((instance, bean) -> all.addAll(bean.leftovers()));
+        return all;
+    }
+
+    /** Just before the post-processor that binds. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object instance, String name) {
+        ConfigurableListableBeanFactory factory = context.getBeanFactory();
+        if (factory.containsBeanDefinition(name)
+                && !factory.containsSingleton(name)
+                && factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                && definition.isSingleton()) {
+            ConfigurationPropertiesBean bean = ConfigurationPropertiesBean.get(context, instance, name);
+            if (bean != null && !PropertiesBeans.isValueObject(bean)) {
+                beans.put(instance, new BoundBean(bean, new InitDefaults(bean, definition, factory)));
+            }
+        }
+        return instance;
+    }
+
+    @Override
+    public BindHandler apply(BindHandler parent) {
+        return new BeanBinding(parent, this::of);
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import io.roster.client.ConfigName;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Checks that each import has come from where the final environment says. Stateless; thread: any. */
+final class ImportCheck {
+    private static final Pattern LOCATIONS =
+            Pattern.compile("spring\\.(config|cloud\\.bootstrap)\\.(import|(additional[-.]?)?location)(\\[\\d+])?");
+
+    private ImportCheck() {}
+
+    static void run(ConfigurableEnvironment environment, List<ImportedConfig> imports) {
+        RosterProperties properties = RosterProperties.of(Binder.get(environment));
+        if (!properties.enabled() || !properties.config().useFinalEnvironment()) {
+            return;
+        }
+        Set<ConfigName> declared = declared(environment, properties);
+        for (ImportedConfig each : imports) {
+            if (each.isNamed() && !declared.isEmpty() && !declared.contains(each.name())) {
+                throw new SetupException(
+                        each + " was imported, but the application's final properties name " + declared
+                                + ". Its namespace, group or name was set only after Spring had processed the import",
+                        "Set roster.namespace, roster.group and the placeholders of the import in the file that has"
+                                + " spring.config.import, on the command line or in environment variables. For a"
+                                + " profile, move the import into that profile's file. To keep this import as it is,"
+                                + " set roster.config.use-final-environment=false.");
+            }
+        }
+    }
+
+    /** The imports of all sources count, not only those of the first. */
+    private static Set<ConfigName> declared(ConfigurableEnvironment environment, RosterProperties properties) {
+        return new PropertyValues(environment.getPropertySources())
+                .allValues(name -> LOCATIONS.matcher(name.toString()).matches())
+                .flatMap(locations -> Stream.of(locations.split("[,;]")))
+                .map(location -> location.strip().replaceFirst("^optional:", ""))
+                .filter(location -> location.startsWith(ConfigImport.PREFIX))
+                .map(location -> ConfigImport.name(location.substring(ConfigImport.PREFIX.length()), properties))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Name;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.util.ClassUtils;
+
+/** Describes the beans with {@code @ConfigurationProperties}. Stateless; thread: any. */
+final class PropertiesBeans {
+    private PropertiesBeans() {}
+
+    /** The singletons that exist, without their proxies. It creates no lazy ones. */
+    static List<ConfigurationPropertiesBean> of(ConfigurableApplicationContext context) {
+        ConfigurableListableBeanFactory factory = context.getBeanFactory();
+        return Stream.of(factory.getBeanDefinitionNames())
+                .flatMap(name -> Stream.ofNullable(factory.getSingleton(name))
+                        .map(bean -> ConfigurationPropertiesBean.get(context, target(bean), name)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    static Object target(Object bean) {
+        Object inner = AopProxyUtils.getSingletonTarget(bean);
+        return inner == null ? bean : target(inner);
+    }
+
+    static Class<?> type(ConfigurationPropertiesBean bean) {
+        return ClassUtils.getUserClass(bean.getInstance());
+    }
+
+    static ConfigurationPropertyName prefix(ConfigurationPropertiesBean bean) {
+        return PropertyValues.name(bean.getAnnotation().prefix());
+    }
+
+    static boolean isValueObject(ConfigurationPropertiesBean bean) {
+        return bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT;
+    }
+
+    /** The bean reads these keys and those below them. Other beans may share its prefix. */
+    static Set<ConfigurationPropertyName> names(ConfigurationPropertiesBean bean) {
+        Class<?> type = type(bean);
+        if (Containers.includes(type) || !bean.getAnnotation().ignoreUnknownFields()) {
+            return Set.of(prefix(bean));
+        }
+        return (isValueObject(bean) ? parameters(type) : BeanProperty.names(type))
+                .map(property -> PropertyValues.name(prefix(bean) + "." + property))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<String> parameters(Class<?> type) {
+        List<String> names = new ArrayList<>();
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+            String[] declared = new DefaultParameterNameDiscoverer().getParameterNames(constructor);
+            Parameter[] parameters = constructor.getParameters();
+            for (int i = 0; declared != null && i < Math.min(declared.length, parameters.length); i++) {
+                Name renamed = parameters[i].getAnnotation(Name.class);
+                names.add(renamed == null ? declared[i] : renamed.value());
+            }
+        }
+        return names.stream();
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/** What the names and the order of Spring's property sources say. Stateless; thread: any. */
+final class Sources {
+    private static final Pattern FILE = Pattern.compile("Config resource '[^\\[]*\\[(.*?)]'.*");
+
+    private Sources() {}
+
+    static boolean isBootstrap(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().contains("bootstrap");
+    }
+
+    static boolean isImport(PropertySource<?> source) {
+        return source.getName().startsWith(ConfigImport.PREFIX);
+    }
+
+    /** Spring Cloud puts the plain text of other sources' {@code {cipher}} values there. */
+    static boolean isDecrypted(PropertySource<?> source) {
+        return source.getName().equals("decrypted");
+    }
+
+    /** For operators. */
+    static String shortName(PropertySource<?> source) {
+        Matcher file = FILE.matcher(source.getName());
+        return file.matches() ? file.group(1) : source.getName();
+    }
+
+    /** If the application asks for it, moves the imports before its packaged files. They keep their own order. */
+    static void order(ConfigurableEnvironment environment) {
+        if (!RosterProperties.of(Binder.get(environment)).config().overridePackagedFiles()) {
+            return;
+        }
+        MutablePropertySources sources = environment.getPropertySources();
+        List<PropertySource<?>> rest = sources.stream()
+                .dropWhile(source -> !source.getName().startsWith("Config resource 'class path resource"))
+                .toList();
+        rest.stream()
+                .filter(Sources::isImport)
+                .forEach(each -> sources.addBefore(rest.get(0).getName(), each));
+    }
+
+    /** Changes the sources so that a reader finds the old or the new value of a key at any time. */
+    static void replace(MutablePropertySources sources, List<PropertySource<?>> wanted) {
+        for (int i = 0; i < wanted.size(); i++) {
+            PropertySource<?> source = wanted.get(i);
+            PropertySource<?> previous = i == 0 ? null : wanted.get(i - 1);
+            if (sources.precedenceOf(source) > (previous == null ? -1 : sources.precedenceOf(previous))) {
+                sources.replace(source.getName(), source);
+            } else if (previous == null) {
+                sources.addFirst(source);
+            } else {
+                sources.addAfter(previous.getName(), source);
+            }
+        }
+        sources.stream().filter(each -> !wanted.contains(each)).forEach(each -> sources.remove(each.getName()));
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.spring;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+
+/**
+ * Notes the keys that code reads from the environment while the application starts, because that code may keep their
+ * values. It observes them as a property source without values. Thread: any.
+ */
+final class StartupReads {
+    private static final String SOURCE = "rosterReads";
+
+    /** What these read is known from the beans and their annotations, or is read again in a refresh. */
+    private static final List<String> KNOWN_READERS = List.of(
+            "org.springframework.boot.context.properties.ConfigurationPropertiesBinder",
+            "org.springframework.cloud.context.scope.GenericScope",
+            "io.roster.spring.ImportLifecycle",
+            "io.roster.spring.IgnoredProperties",
+            "io.roster.spring.BindingChecks",
+            "io.roster.spring.PropertyValues");
+
+    private final Set<ConfigurationPropertyName> names = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Thread observed;
+    private volatile @Nullable Map<String, LogLevel> initialLevels;
+
+    void start(ConfigurableEnvironment environment) {
+        observe(environment, names::add);
+    }
+
+    /** Code that reads a key again during a refresh, as a listener of its events does, keeps no old value. */
+    void startRefresh(ConfigurableEnvironment environment) {
+        observe(environment, names::remove);
+    }
+
+    void stop(ConfigurableEnvironment environment) {
+        observed = null;
+        environment.getPropertySources().remove(SOURCE);
+        // Only code that lists all properties reads this one, and then the reads say nothing about a key.
+        if (names.contains(PropertyValues.name(ImportLifecycle.ID))) {
+            names.clear();
+        }
+    }
+
+    Set<ConfigurationPropertyName> names() {
+        return Set.copyOf(names);
+    }
+
+    /** The log levels just before Spring Boot applied {@code logging.level}, such as those of {@code logback.xml}. */
+    Map<String, LogLevel> initialLevels() {
+        return Objects.requireNonNullElse(initialLevels, Map.of(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.INFO));
+    }
+
+    private void observe(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onRead) {
+        observed = Thread.currentThread();
+        MutablePropertySources sources = environment.getPropertySources();
+        // Spring Boot's view of all sources stays first.
+        sources.addAfter(sources.iterator().next().getName(), new MapPropertySource(SOURCE, Map.of()) {
+            @Override
+            public @Nullable Object getProperty(String key) {
+                if (Thread.currentThread().equals(observed)) {
+                    note(key, onRead);
+                }
+                return null;
+            }
+        });
+    }
+
+    private void note(String key, Consumer<ConfigurationPropertyName> onRead) {
+        if (key.equals(LogLevels.PREFIX) && isCalledBy(List.of(LoggingApplicationListener.class.getName()))) {
+            // Only the first read comes before the levels change.
+            initialLevels = Objects.requireNonNullElseGet(initialLevels, LogLevels::configured);
+        }
+        ConfigurationPropertyName name = PropertyValues.name(key);
+        if (!name.isEmpty() && !StartupUses.isFramework(name) && !isCalledBy(KNOWN_READERS)) {
+            onRead.accept(name);
+        }
+    }
+
+    private static boolean isCalledBy(List<String> classes) {
+        return StackWalker.getInstance().walk(frames -> frames.anyMatch(each -> classes.contains(each.getClassName())));
+    }
+}
