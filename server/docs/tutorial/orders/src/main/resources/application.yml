@@ -9,6 +9,8 @@ spring:
 
 roster:
   server: 127.0.0.1:8848
+  config:
+    override-packaged-files: true        # Roster also wins over application-prod.yml
 
 server:
   address: 127.0.0.1                     # listen on this address, and register it

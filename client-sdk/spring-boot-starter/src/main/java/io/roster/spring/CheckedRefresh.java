@@ -9,14 +9,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
-import org.springframework.cloud.bootstrap.encrypt.EnvironmentDecryptApplicationInitializer;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
@@ -25,7 +21,7 @@ import org.springframework.core.env.PropertySource;
  * Spring Cloud's refresh, whole or not at all. The new values are checked before a bean gets them. If the refresh fails
  * all the same, a second one brings the former values back. One thread at a time, which holds {@link #lock}.
  */
-final class CheckedRefresh implements Refresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
+final class CheckedRefresh implements Refresher {
     private final ConfigurableApplicationContext context;
     private final BoundBeans bound;
 
@@ -85,25 +81,6 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
         }
     }
 
-    @Override
-    public void onApplicationEvent(EnvironmentChangeEvent event) {
-        Attempt running = attempt.get();
-        if (running != null && !running.hasReachedBeans && event.getSource().equals(context)) {
-            running.check();
-        }
-    }
-
-    /** Only listeners that complete the environment come earlier, such as Jasypt's. */
-    @Override
-    public int getOrder() {
-        return HIGHEST_PRECEDENCE + 1;
-    }
-
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
-    }
-
     private final class Attempt {
         private final ConfigurableEnvironment environment = context.getEnvironment();
         private final MutablePropertySources sources = environment.getPropertySources();
@@ -130,7 +107,7 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
 
         void run() {
             try {
-                refreshTo(nextSources);
+                refreshTo(nextSources, this::check);
             } finally {
                 imports.startup().reads().stop(environment);
             }
@@ -139,7 +116,7 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
         }
 
         /** Runs after the environment has changed, and before the beans do. */
-        void check() {
+        private void check() {
             after = new PropertyValues(sources);
             checks.run();
             levels.saveDefaults();
@@ -149,7 +126,7 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
 
         void undo() {
             if (hasReachedBeans) {
-                refreshTo(formerSources);
+                refreshTo(formerSources, () -> {});
             } else {
                 Sources.replace(sources, formerSources);
                 // Setters that write static fields have kept the checked values.
@@ -157,14 +134,13 @@ final class CheckedRefresh implements Refresher, ApplicationListener<Environment
             }
         }
 
-        private void refreshTo(List<PropertySource<?>> wanted) {
+        private void refreshTo(List<PropertySource<?>> wanted, Runnable beforeBeans) {
             new ContextRefresher(context, context.getBean(RefreshScope.class), new RefreshProperties()) {
                 @Override
                 protected void updateEnvironment() {
                     Sources.replace(sources, wanted);
-                    // With a bootstrap context, this bean decrypts {cipher} values instead of a post-processor.
-                    context.getBeanProvider(EnvironmentDecryptApplicationInitializer.class)
-                            .ifUnique(decryption -> decryption.initialize(context));
+                    Decryption.run(context);
+                    beforeBeans.run();
                 }
             }.refresh();
             levels.apply();

@@ -79,7 +79,7 @@ record Conditions(Set<ConfigurationPropertyName> keys, Set<String> expressions) 
         } else if (PROPERTY_CONDITIONS.contains(kind)) {
             Stream.of("name", "value")
                     .flatMap(attribute -> Stream.of(annotation.getStringArray(attribute)))
-                    .forEach(name -> keys.add(PropertyValues.name(annotation.getString("prefix") + "." + name)));
+                    .forEach(name -> keys.add(PropertyValues.name(annotation.getString("prefix"), name)));
         }
     }
 }

@@ -107,6 +107,6 @@ final class InitDefaults {
     }
 
     private ConfigurationPropertyName name(Field field) {
-        return PropertyValues.name(PropertiesBeans.prefix(bean) + "." + field.getName());
+        return PropertyValues.name(bean.getAnnotation().prefix(), field.getName());
     }
 }

@@ -58,7 +58,7 @@ final class PropertiesBeans {
             return Set.of(prefix(bean));
         }
         return (isValueObject(bean) ? parameters(type) : BeanProperty.names(type))
-                .map(property -> PropertyValues.name(prefix(bean) + "." + property))
+                .map(property -> PropertyValues.name(bean.getAnnotation().prefix(), property))
                 .collect(Collectors.toSet());
     }
 

@@ -63,6 +63,11 @@ final class PropertyValues {
         return ConfigurationPropertyName.adapt(key, '.');
     }
 
+    /** The prefix may be empty, or end with a dot. */
+    static ConfigurationPropertyName name(String prefix, String key) {
+        return name(prefix.isEmpty() || prefix.endsWith(".") ? prefix + key : prefix + "." + key);
+    }
+
     static Stream<String> keys(PropertySource<?> source) {
         return source instanceof EnumerablePropertySource<?> known ? Stream.of(known.getPropertyNames()) : Stream.of();
     }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -77,7 +76,7 @@ final class UnusedValues {
         Predicate<ConfigurationPropertyName> isOutdated = outdated(now, contents);
         Map<ImportedConfig, UnusedProperties> reports = new HashMap<>();
         contents.forEach((imported, values) -> {
-            SortedSet<String> needRestart = leftovers(imported, values.keySet());
+            Set<String> needRestart = leftovers(imported, values.keySet());
             changedSinceStart(imported, values).stream()
                     .filter(key -> isOutdated.test(whole(key)))
                     .filter(key -> whole(key).equals(NESTED_IMPORTS)
@@ -95,11 +94,11 @@ final class UnusedValues {
         return reports;
     }
 
-    private SortedSet<String> leftovers(ImportedConfig imported, Set<String> present) {
+    private Set<String> leftovers(ImportedConfig imported, Set<String> present) {
         Set<ConfigurationPropertyName> left = refresher == null ? Set.of() : refresher.leftovers();
         Set<String> keys = formerKeys.computeIfAbsent(imported, added -> new HashSet<>());
         keys.removeIf(key -> !PropertyValues.covers(left, PropertyValues.name(key)));
-        SortedSet<String> removed = new TreeSet<>(keys);
+        Set<String> removed = new TreeSet<>(keys);
         keys.addAll(present);
         return removed;
     }
@@ -181,11 +180,11 @@ final class UnusedValues {
                         .collect(Collectors.toSet());
     }
 
-    private SortedSet<String> changedSinceStart(ImportedConfig imported, Map<String, String> values) {
+    private Set<String> changedSinceStart(ImportedConfig imported, Map<String, String> values) {
         return changedKeys(valuesAtStart.getOrDefault(imported, Map.of()), values);
     }
 
-    private static SortedSet<String> changedKeys(Map<String, String> one, Map<String, String> other) {
+    private static Set<String> changedKeys(Map<String, String> one, Map<String, String> other) {
         return Stream.concat(one.keySet().stream(), other.keySet().stream())
                 .filter(key -> !Objects.equals(one.get(key), other.get(key)))
                 .collect(Collectors.toCollection(TreeSet::new));

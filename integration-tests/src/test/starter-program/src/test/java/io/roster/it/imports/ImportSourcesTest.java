@@ -131,7 +131,7 @@ class ImportSourcesTest extends ReportingTests {
                 .close();
 
         assertThat(output)
-                .contains("imported revision " + revision + " of roster:" + ConfigName.of("untyped") + " as PROPERTIES")
+                .contains("imported revision " + revision + " of roster:public/DEFAULT_GROUP/untyped as PROPERTIES")
                 .containsPattern("the optional roster:public.*typo.yml does not exist");
     }
 
