@@ -18,7 +18,9 @@ import io.roster.proto.v1.WatchConfigsRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,6 +163,26 @@ final class ConfigReportsTest {
 
         push(2, "1O");
         assertThat(onlyReport(2, ".*1O.*").request().getRestartPropertiesList()).isEmpty();
+    }
+
+    @Test
+    void overriddenPropertiesAreMergedAndARestartIsInheritedOnlyIfNoListenerCausesOne() {
+        Deque<Acknowledgement> open = new ArrayDeque<>();
+        subscribe((AcknowledgingConfigListener) (config, acknowledgement) ->
+                acknowledgement.accepted(new UnusedProperties(List.of("port"), true, Map.of("limit", "file"))));
+        subscribe((AcknowledgingConfigListener) (config, acknowledgement) -> open.add(acknowledgement));
+        push(1, "1");
+        Map<String, String> many = IntStream.range(0, 99).boxed().collect(Collectors.toMap(i -> "p" + i, i -> "env"));
+        open.getLast().accepted(new UnusedProperties(List.of(), false, many));
+        Report first = onlyReport(1, "");
+        assertThat(first.request().getRestartInherited()).isTrue();
+        assertThat(first.request().getOverriddenPropertiesMap()).hasSize(10).containsKeys("limit", "p0");
+        first.confirm();
+
+        open.getLast().needsRestart(List.of("pool"));
+        Report second = onlyReport(1, "");
+        assertThat(second.request().getRestartInherited()).isFalse();
+        assertThat(second.request().getOverriddenPropertiesMap()).isEqualTo(Map.of("limit", "file"));
     }
 
     @Test

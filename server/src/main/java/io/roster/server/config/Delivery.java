@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The version of a configuration that a listener has, and what it has reported about that version.
@@ -10,8 +12,16 @@ import java.util.List;
  * @param revision 0 if it has none, or an unknown one
  * @param error why it has rejected the version; else empty
  * @param restartProperties with {@link State#NEEDS_RESTART}, names of properties that it does not use yet; else empty
+ * @param isRestartInherited whether an earlier version has caused the need for that restart
+ * @param overridden changed properties that another source overrides, sorted, each with the name of that source
  */
-public record Delivery(long revision, State state, String error, List<String> restartProperties) {
+public record Delivery(
+        long revision,
+        State state,
+        String error,
+        List<String> restartProperties,
+        boolean isRestartInherited,
+        Map<String, String> overridden) {
 
     /** How far the version has come. */
     public enum State {
@@ -27,10 +37,11 @@ public record Delivery(long revision, State state, String error, List<String> re
 
     public Delivery {
         restartProperties = List.copyOf(restartProperties);
+        overridden = ImmutableSortedMap.copyOf(overridden);
     }
 
     public Delivery(long revision, State state, String error) {
-        this(revision, state, error, List.of());
+        this(revision, state, error, List.of(), false, Map.of());
     }
 
     /** For a client that does not report. */
@@ -43,10 +54,16 @@ public record Delivery(long revision, State state, String error, List<String> re
         return new Delivery(revision, error.isEmpty() ? State.APPLIED : State.REJECTED, error);
     }
 
-    /** A client's report that may name properties that need a restart. A rejection wins over these. */
-    public static Delivery reported(long revision, String error, List<String> restartProperties) {
-        return error.isEmpty() && !restartProperties.isEmpty()
-                ? new Delivery(revision, State.NEEDS_RESTART, "", restartProperties)
-                : reported(revision, error);
+    /** The report of a client that has accepted the version, but may not use all of its values. */
+    public static Delivery accepted(
+            long revision, List<String> restartProperties, boolean isRestartInherited, Map<String, String> overridden) {
+        return restartProperties.isEmpty()
+                ? new Delivery(revision, State.APPLIED, "", List.of(), false, overridden)
+                : new Delivery(revision, State.NEEDS_RESTART, "", restartProperties, isRestartInherited, overridden);
+    }
+
+    /** What this version itself has caused, which is all that its rollout judges. */
+    public Delivery withoutInheritedRestart() {
+        return isRestartInherited ? accepted(revision, List.of(), false, overridden) : this;
     }
 }

@@ -6,10 +6,13 @@ import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Config;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
+import io.roster.client.UnusedProperties;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.subscription.Mailbox;
 import io.roster.proto.v1.Configuration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +116,12 @@ final class ConfigMailbox extends Mailbox<Configuration> {
 
         @Override
         public void needsRestart(Collection<String> properties) {
-            report(Outcome.APPLIED.withRestartProperties(properties));
+            accepted(new UnusedProperties(List.copyOf(properties), false, Map.of()));
+        }
+
+        @Override
+        public void accepted(UnusedProperties unused) {
+            report(Outcome.APPLIED.with(unused));
         }
 
         @Override

@@ -357,7 +357,7 @@ final class ConfigSubscription {
             } else if (outcome.isRejected()) {
                 return outcome;
             } else {
-                all = all.withRestartProperties(outcome.restartProperties());
+                all = all.with(outcome.unused());
             }
         }
         return isComplete ? all : null;

@@ -55,7 +55,10 @@ final class WatchReports {
                 .setRevision(revision)
                 .setError(outcome.error())
                 .clearRestartProperties()
-                .addAllRestartProperties(outcome.restartProperties())
+                .addAllRestartProperties(outcome.unused().needRestart())
+                .setRestartInherited(outcome.unused().isRestartInherited())
+                .clearOverriddenProperties()
+                .putAllOverriddenProperties(outcome.unused().overridden())
                 .build();
         send();
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Passes the reports of clients to their watches. A proxy may send a report to another member than the watch; then it
@@ -85,6 +86,8 @@ public final class Acknowledgements {
                 .setRevision(request.getRevision())
                 .setError(Text.shown(request.getError().replace('\n', ' ')))
                 .addAllRestartProperties(shown(request.getRestartPropertiesList()))
+                .setRestartInherited(request.getRestartInherited())
+                .putAllOverriddenProperties(shown(request.getOverriddenPropertiesMap()))
                 .setLeaving(request.getLeaving())
                 .build();
         return deliver(report)
@@ -94,10 +97,21 @@ public final class Acknowledgements {
     private static List<String> shown(List<String> properties) {
         return properties.stream()
                 .limit(MAX_PROPERTIES)
-                .map(name ->
-                        Text.shown(name).codePoints().limit(MAX_PROPERTY_CHARS).toArray())
-                .map(points -> new String(points, 0, points.length))
+                .map(Acknowledgements::shown)
                 .toList();
+    }
+
+    private static Map<String, String> shown(Map<String, String> sources) {
+        return sources.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_PROPERTIES)
+                .collect(Collectors.toMap(
+                        each -> shown(each.getKey()), each -> shown(each.getValue()), (first, next) -> first));
+    }
+
+    private static String shown(String name) {
+        int[] points = Text.shown(name).codePoints().limit(MAX_PROPERTY_CHARS).toArray();
+        return new String(points, 0, points.length);
     }
 
     /** Completes with false if this server does not have the watch. */
@@ -109,10 +123,16 @@ public final class Acknowledgements {
         ConfigKey key = ConfigMapper.key(report.getKey());
         if (!report.getError().isEmpty()) {
             rejected.add(key, report.getRevision());
+            return watch.acknowledge(
+                    key, Delivery.reported(report.getRevision(), report.getError()), report.getLeaving());
         }
         return watch.acknowledge(
                 key,
-                Delivery.reported(report.getRevision(), report.getError(), report.getRestartPropertiesList()),
+                Delivery.accepted(
+                        report.getRevision(),
+                        report.getRestartPropertiesList(),
+                        report.getRestartInherited(),
+                        report.getOverriddenPropertiesMap()),
                 report.getLeaving());
     }
 

@@ -13,6 +13,7 @@ public final class ListenerEncoder {
     public static final Comparator<ConfigListener> PROBLEMS_FIRST = Comparator.comparing(ConfigListener::getCurrent)
             .thenComparing(each -> each.getState() != ConfigListener.State.STATE_REJECTED)
             .thenComparing(each -> each.getState() != ConfigListener.State.STATE_NEEDS_RESTART)
+            .thenComparing(each -> each.getOverriddenPropertiesCount() == 0)
             .thenComparing(ConfigListener::getAddress)
             .thenComparing(ConfigListener::getReportedIp)
             .thenComparing(each -> each.getName().getAddress());
@@ -39,6 +40,7 @@ public final class ListenerEncoder {
                 .setState(listener.isCurrent() ? state : ConfigListener.State.STATE_BEHIND)
                 .setError(delivery.error())
                 .addAllRestartProperties(delivery.restartProperties())
+                .putAllOverriddenProperties(delivery.overridden())
                 .setGray(listener.gray());
     }
 }

@@ -65,6 +65,8 @@ public final class ListenerMapper {
         return message.setRevision(delivery.revision())
                 .setError(delivery.error())
                 .addAllRestartProperties(delivery.restartProperties())
+                .setRestartInherited(delivery.isRestartInherited())
+                .putAllOverriddenProperties(delivery.overridden())
                 .setState(
                         switch (delivery.state()) {
                             case DELIVERED -> DeliveryState.DELIVERY_STATE_UNSPECIFIED;
@@ -88,7 +90,13 @@ public final class ListenerMapper {
                 new ConfigClient(sent.getUser(), sent.getApp(), hosts, sent.getProcess(), sent.getLabelsMap()),
                 sent.getPort(),
                 new ListenerSession(session.getId(), session.getSinceMs(), session.getResumed()),
-                new Delivery(sent.getRevision(), state, sent.getError(), sent.getRestartPropertiesList()),
+                new Delivery(
+                        sent.getRevision(),
+                        state,
+                        sent.getError(),
+                        sent.getRestartPropertiesList(),
+                        sent.getRestartInherited(),
+                        sent.getOverriddenPropertiesMap()),
                 sent.getMd5(),
                 sent.getGray(),
                 sent.getCurrent(),

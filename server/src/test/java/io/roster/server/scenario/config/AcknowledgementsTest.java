@@ -21,6 +21,7 @@ import io.roster.server.settings.Setting;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Clients report what they have applied, and operators see it. */
@@ -86,6 +87,29 @@ class AcknowledgementsTest extends Sites {
 
         reader.acknowledge(watch.report(revision, ""));
         assertThat(listener(operator).getState()).isEqualTo(State.STATE_APPLIED);
+    }
+
+    @Test
+    void overriddenPropertiesAreBoundedAndLeaveTheVersionApplied() throws Exception {
+        SecuredServer server = opened(new SecuredServer(folder, Map.of(Setting.DURABLE, true)));
+        var operator = ConfigGrpc.newBlockingStub(server.as(server.operator));
+        operator.publish(Site.publication("a", "10").build());
+        ReportingWatch watch = new ReportingWatch(server.as(server.operator), "a", 1, 0);
+        var report = watch.report(watch.await("10"), "").toBuilder();
+        IntStream.range(0, 50).forEach(i -> report.putOverriddenProperties("p" + i, "file"));
+        report.putOverriddenProperties("a\nb", "😀".repeat(500))
+                .putOverriddenProperties("b".repeat(200), "first")
+                .putOverriddenProperties("b".repeat(201), "second");
+
+        operator.acknowledge(report.build());
+        assertThat(listener(operator).getState()).isEqualTo(State.STATE_APPLIED);
+        assertThat(listener(operator).getOverriddenPropertiesMap())
+                .hasSize(9)
+                .containsEntry("a?b", "😀".repeat(100))
+                .containsEntry("b".repeat(100), "first");
+
+        operator.acknowledge(report.setError("no number").build());
+        assertThat(listener(operator).getOverriddenPropertiesMap()).isEmpty();
     }
 
     @Test

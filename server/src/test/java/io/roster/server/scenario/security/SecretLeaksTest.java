@@ -53,6 +53,12 @@ class SecretLeaksTest extends SecretSites {
                 .setKey(Site.config(NAME))
                 .setRevision(revision);
         configs(application)
+                .acknowledge(report.putOverriddenProperties("keys." + PASSWORD, PASSWORD)
+                        .build());
+        assertThat(listeners().toString())
+                .contains("STATE_APPLIED", "(withheld)")
+                .doesNotContain(PASSWORD);
+        configs(application)
                 .acknowledge(report.addRestartProperties("keys." + PASSWORD).build());
         assertThat(listeners().toString())
                 .contains("STATE_NEEDS_RESTART", "(withheld)")

@@ -14,6 +14,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Grant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -60,12 +61,17 @@ final class WatchedSecrets {
      * of a property, if a sealed value stands in the place of a key.
      */
     Delivery withoutSecrets(Delivery report) {
-        if (report.state() == Delivery.State.APPLIED
+        if ((report.state() == Delivery.State.APPLIED && report.overridden().isEmpty())
                 || delivery.secretGrants(caller).isEmpty()) {
             return report;
         }
-        return report.state() == Delivery.State.NEEDS_RESTART
-                ? Delivery.reported(report.revision(), "", List.of("(withheld)"))
+        String withheld = "(withheld)";
+        return report.error().isEmpty()
+                ? Delivery.accepted(
+                        report.revision(),
+                        report.restartProperties().isEmpty() ? List.of() : List.of(withheld),
+                        report.isRestartInherited(),
+                        report.overridden().isEmpty() ? Map.of() : Map.of(withheld, withheld))
                 : Delivery.reported(report.revision(), "the reason is withheld, because it may quote a secret");
     }
 

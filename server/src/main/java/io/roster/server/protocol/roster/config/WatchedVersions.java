@@ -7,6 +7,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.core.model.Budget;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,7 @@ final class WatchedVersions {
     /** The memory of a report without its strings. */
     private static final long REPORT_BYTES = 100;
 
-    /** The memory of a property's name without its characters. */
+    /** The memory of the name of a property or a source, without its characters. */
     private static final long NAME_BYTES = 48;
 
     private final Budget.Reservation memory;
@@ -96,7 +97,11 @@ final class WatchedVersions {
     }
 
     private static long bytes(ConfigKey key, Delivery report) {
-        long names = report.restartProperties().stream()
+        long names = Stream.of(
+                        report.restartProperties(),
+                        report.overridden().keySet(),
+                        report.overridden().values())
+                .flatMap(Collection::stream)
                 .mapToLong(name -> NAME_BYTES + 2L * name.length())
                 .sum();
         return REPORT_BYTES + key.bytes() + 2L * report.error().length() + names;
