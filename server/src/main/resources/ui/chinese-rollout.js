@@ -42,6 +42,8 @@ export default {
   START_UNTESTED: '部分配置值未经测试，因为它们需要重启才能生效，而 {0} 没有客户端使用它们启动过',
   PARTLY_UNTESTED: '部分配置值未经测试',
   SECRETS_UNTESTED: '加密值未经测试，因为 {0} 的客户端只收到了密文',
+  VALUE_OVERRIDDEN: '{0} 的值未在 {1} 中测试，因为它被 {2} 覆盖',
+  VALUE_OVERRIDDEN_IN_SOME: '{0} 的值未在 {1} 的部分客户端中测试，因为它在这些客户端中被 {2} 覆盖',
   TAKEN_FOR_JOBS: '{0} 在收到新内容后正常退出，已视为作业结束',
   NONE_PASSED: '{0} 没有客户端通过该阶段：{1}',
   NONE_CHOSEN: '{0} 没有可选中的客户端',

@@ -273,6 +273,7 @@ export const chinese = {
   'In the release archive': '在发行包中',
   'Each step gives the change to a share of the listeners of each application, which must stay healthy for the given time. If they fail, the change is rolled back.':
     '每个阶段将变更下发给各应用的一部分监听者，它们须在指定时间内保持健康。若出现故障，变更将被回滚。',
+  'In {0} {0|listener|listeners}, {1} is overridden by {2}.': '在 {0} 个监听者中，{1} 被 {2} 覆盖。',
   'Incomplete messages': '未接收完的消息',
   'Incomplete: no response from {0} (down or busy).': '结果不完整：{0} 没有响应（已停止或繁忙）。',
   'Incomplete: the service has too many instances or configurations.': '结果不完整：该服务的实例或配置过多。',
@@ -311,6 +312,7 @@ export const chinese = {
   'Left out: the subscribers of lost servers ({0}). If these servers still run, their subscribers may have an older list.':
     '未包含已失联服务器（{0}）上的订阅者。如果这些服务器仍在运行，其订阅者可能仍持有旧列表。',
   'Left out: {0}': '已忽略：{0}',
+  'Warning: {0}.': '警告：{0}。',
   'Weight 0': '权重为 0',
   'left out': '忽略',
   'For a database, dump only the tables config_info and tenant_info.':
@@ -926,6 +928,7 @@ export const chinese = {
   '{0} since {1}: {2}': '{0}（自 {1} 起）：{2}',
   '{0} {0|instance|instances}': '{0} 个实例',
   '{0} {0|instance|instances} at {1}:': '{1} 时有 {0} 个实例：',
+  '{0} is overridden by {1}': '{0} 被 {1} 覆盖',
   '{0} is selected in several namespaces. Select one of them.': '在多个命名空间中选择了 {0}，请只选其一。',
   '{0} min': '{0} 分钟',
   '{0} more cannot be redirected.': '另有 {0} 个无法请求切换。',

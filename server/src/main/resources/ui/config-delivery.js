@@ -18,7 +18,7 @@ import { count, t } from './text.js';
  * @typedef {{ revision?: string, applied?: number, needsRestart?: number, delivered?: number, pending?: number,
  *   rejected?: number, otherVersion?: number, silentMembers?: string[], awaitsReconnects?: boolean,
  *   rejections?: { namespace: string, reason: string, listeners: number, names?: Name[] }[],
- *   restartNames?: Name[] }} Summary
+ *   restartNames?: Name[], overriddenProperties?: { property: string, source: string, listeners: number }[] }} Summary
  */
 
 const PAUSE_MS = 1500;
@@ -41,6 +41,8 @@ const sentencesOf = (summary) => [
   summary.applied && t('Applied: {0}.', count(summary.applied)),
   summary.needsRestart && t('Waiting for a restart: {0}.',
     summary.restartNames ? namesText(summary.restartNames, summary.needsRestart) : count(summary.needsRestart)),
+  ...(summary.overriddenProperties ?? []).map(({ property = '', source = '', listeners }) =>
+    t('In {0} {0|listener|listeners}, {1} is overridden by {2}.', count(listeners), property, source)),
   summary.delivered && t('Received, but cannot report whether they applied it: {0}.', count(summary.delivered)),
   summary.pending && t('Pending: {0}.', count(summary.pending)),
   summary.otherVersion && t('Other listeners, on another version: {0}.', count(summary.otherVersion)),
@@ -73,7 +75,7 @@ function Outcome({ config: { key }, version, isNew, children }) {
       ${children}</div>`;
   }
   if (!total && !isNew) return null;
-  const isOpen = pending || needsRestart || summary.silentMembers || summary.awaitsReconnects;
+  const isOpen = pending || needsRestart || summary.overriddenProperties || summary.silentMembers || summary.awaitsReconnects;
   return html`<p class=${isOpen ? 'warn' : 'soft'}>${total
     ? t('{0} has {1} {1|listener|listeners}.', name, count(total)) : t('{0} has no listeners.', name)}
     ${' '}${sentencesOf(summary)}</p>`;

@@ -17,7 +17,8 @@ import { count, t } from './text.js';
 /**
  * @typedef {{ address: string, port?: number, reportedIp?: string, app?: string, user?: string, revision?: string,
  *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean,
- *   restartProperties?: string[], name?: import('./listener-name.js').Name }} Listener
+ *   restartProperties?: string[], overriddenProperties?: Record<string, string>,
+ *   name?: import('./listener-name.js').Name }} Listener
  */
 
 const MAX_NAMED = 20;
@@ -40,6 +41,10 @@ function stateOf({ state, error, current, restartProperties = [] }) {
   return html`<${Badge} kind="good">${state === 'STATE_APPLIED' ? t('applied') : t('delivered')}<//>`;
 }
 
+/** @param {Listener} listener */
+const overriddenOf = ({ overriddenProperties = {} }) => Object.entries(overriddenProperties)
+  .map(([property, source]) => html`<div class="warn">${t('{0} is overridden by {1}', property, source)}</div>`);
+
 /** The version that a listener should have. @param {Listener} listener */
 function versionOf({ gray }) {
   if (!gray) return t('Stable version');
@@ -52,7 +57,7 @@ export const listenerColumns = [
   [t('Address'), (row) => html`<span class="mono">${nameOf(row).address}</span>`],
   [t('Current revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
   [t('Version'), versionOf],
-  [t('State'), stateOf],
+  [t('State'), (row) => html`${stateOf(row)}${overriddenOf(row)}`],
 ];
 
 /** @type {import('./table.js').Column<Listener>[]} */

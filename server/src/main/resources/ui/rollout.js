@@ -104,6 +104,7 @@ export function Rollout({ config, data, reload }) {
         <${Action} question=${promotion} run=${change('EndRollout', { finish: true })}>${t('Publish for all')}<//></div>`}</div>
     ${isRunning && html`<${NewerAncestor} config=${config} /><${Warnings} ...${warningsOfStart(data)} /><${Steps} rollout=${data} />
       <p>${progress(data)} ${reports(data)} ${reason}</p>
+      ${data.untested && html`<div class="notice" role="alert">${t('Warning: {0}.', fromServer(data.untested, data.codedUntested))}</div>`}
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
     <p role="status" class=${tone}>${!isRunning && outcome}</p>
     ${!isRunning && html`<${OutdatedClients} configKey=${config.key} />`}

@@ -36,7 +36,7 @@ public record Participant(Application application, Role role, int clients, long 
         STARTED,
         /** A chosen client gets the sealed values as ciphertext. */
         CIPHERTEXT,
-        /** The step was waiting for it at the deadline. */
+        /** The outcome names it: the step was waiting for it at the deadline, or it has overridden properties. */
         AWAITED
     }
 

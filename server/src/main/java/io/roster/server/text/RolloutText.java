@@ -48,6 +48,8 @@ public enum RolloutText implements Template {
             "some values were not tested, because they need a restart and no client of {0} has started with them"),
     PARTLY_UNTESTED("some values were not tested"),
     SECRETS_UNTESTED("the sealed values were not tested, because clients of {0} got only ciphertext"),
+    VALUE_OVERRIDDEN("the value of {0} was not tested in {1}, because {2} overrides it"),
+    VALUE_OVERRIDDEN_IN_SOME("the value of {0} was not tested in some clients of {1}, because {2} overrides it there"),
     TAKEN_FOR_JOBS("{0} ended gracefully with the new content, which was taken for the end of a job"),
     NONE_PASSED("no client of {0} has passed the step: {1}"),
     NONE_CHOSEN("no client of {0} can be chosen"),

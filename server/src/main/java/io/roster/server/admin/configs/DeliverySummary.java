@@ -9,6 +9,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.proto.v1.ConfigDelivery;
+import io.roster.proto.v1.ConfigDelivery.OverriddenProperty;
 import io.roster.proto.v1.ConfigDelivery.Rejection;
 import io.roster.proto.v1.ListenerName;
 import io.roster.server.cluster.member.Answers;
@@ -33,6 +34,7 @@ final class DeliverySummary {
 
     private static final int MAX_REASONS = 10;
     private static final int MAX_NAMES = 5;
+    private static final int MAX_PROPERTIES = 10;
 
     private final ConfigState state;
     private final ConfigKey key;
@@ -42,6 +44,7 @@ final class DeliverySummary {
     private final Predicate<String> showsNames;
     private final SetMultimap<Rejection, ListenerIdentity> rejecting = HashMultimap.create();
     private final Set<ListenerIdentity> needingRestart = new HashSet<>();
+    private final Multiset<Map.Entry<String, String>> overridden = HashMultiset.create();
     private int otherVersion;
 
     /** @param gray empty for the stable version */
@@ -69,6 +72,7 @@ final class DeliverySummary {
                 .setRejected(states.count(Delivery.State.REJECTED))
                 .setOtherVersion(otherVersion)
                 .addAllRejections(rejections(showsReasons))
+                .addAllOverriddenProperties(overriddenProperties())
                 .addAllSilentMembers(answers.silent())
                 .setAwaitsReconnects(!answers.values().stream().allMatch(ObservedListeners::getComplete))
                 .build();
@@ -112,6 +116,9 @@ final class DeliverySummary {
             return;
         }
         states.add(wanted.version() == null ? Delivery.State.DELIVERED : delivery.state());
+        if (showsNames.test(namespace)) {
+            overridden.addAll(delivery.overridden().entrySet());
+        }
         if (delivery.state() == Delivery.State.REJECTED) {
             Rejection cause = cause(namespace, delivery.error());
             reasons.merge(cause, 1, Integer::sum);
@@ -139,6 +146,19 @@ final class DeliverySummary {
                         .mapToLong(ConfigVersion::revision)
                         .findFirst()
                         .orElse(0);
+    }
+
+    private List<OverriddenProperty> overriddenProperties() {
+        return overridden.elementSet().stream()
+                .map(each -> OverriddenProperty.newBuilder()
+                        .setProperty(each.getKey())
+                        .setSource(each.getValue())
+                        .setListeners(overridden.count(each))
+                        .build())
+                .sorted(Comparator.comparing(OverriddenProperty::getProperty)
+                        .thenComparing(OverriddenProperty::getSource))
+                .limit(MAX_PROPERTIES)
+                .toList();
     }
 
     private List<Rejection> rejections(Predicate<String> showsReasons) {

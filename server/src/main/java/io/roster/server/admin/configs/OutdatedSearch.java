@@ -87,10 +87,11 @@ final class OutdatedSearch {
         return Stream.concat(Stream.of(key), state.heirs(key));
     }
 
-    /** Null for a listener that is up to date, or that a running rollout judges. */
+    /** Null for a listener that is up to date, or that a running rollout judges. It judges no inherited restart. */
     private @Nullable Cause cause(ConfigKey key, ListeningClient listener, Optional<Delivery> report) {
         ResolvedConfig wanted = state.resolve(key, listener.client());
-        if (wanted.source() == ResolvedConfig.Source.ROLLOUT) {
+        if (wanted.source() == ResolvedConfig.Source.ROLLOUT
+                && !(listener.isCurrent() && listener.delivery().isRestartInherited())) {
             return null;
         }
         return switch (listener.isCurrent() ? listener.delivery().state() : Delivery.State.PENDING) {

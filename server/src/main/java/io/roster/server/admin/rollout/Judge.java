@@ -44,6 +44,7 @@ final class Judge {
     private final Failures failures;
     private final RolloutTexts texts;
     private final List<Canary> canaries = new ArrayList<>();
+    private final List<OverriddenProperty> overridden = new ArrayList<>();
 
     /** How long the step has run beyond what is stored. */
     private long unstoredMs;
@@ -94,8 +95,11 @@ final class Judge {
         canaries.stream()
                 .collect(Collectors.groupingBy(
                         each -> Application.of(each.place()), LinkedHashMap::new, Collectors.toList()))
-                .forEach(
-                        (application, its) -> participants.onChecked(application, its, rollout, now.hasSealedValues()));
+                .forEach((application, its) -> {
+                    participants.onChecked(application, its, rollout, now.hasSealedValues());
+                    OverriddenProperty.find(application, its, rollout.revision())
+                            .forEach(overridden::add);
+                });
     }
 
     /** A client that has lost its place may still report on the content. */
@@ -175,7 +179,8 @@ final class Judge {
         if (rollout.isLastStep()) {
             return verdict(
                     progress,
-                    texts.promoted(canaries, fleet, participants.all(), failures, seen.silent(), now.nowMs()),
+                    texts.promoted(
+                            canaries, fleet, participants.all(), overridden, failures, seen.silent(), now.nowMs()),
                     Sentence.EMPTY,
                     stepMs);
         }
@@ -255,10 +260,13 @@ final class Judge {
     }
 
     private Verdict verdict(Progress progress, @Nullable Outcome outcome, Sentence reason, long healthyMs) {
+        boolean isPromoted = outcome != null && outcome.kind() == Outcome.Kind.PROMOTED;
+        Progress next = storable(progress);
         return new Verdict(
-                storable(progress),
+                isPromoted ? OverriddenProperty.keepApplications(overridden, next) : next,
                 outcome,
                 reason,
+                List.copyOf(overridden),
                 Math.min(healthyMs, stepMs),
                 outcome == null && mayExpose(),
                 Verdict.Timers.of(rollout, canaries, unstoredMs, surplusMs));

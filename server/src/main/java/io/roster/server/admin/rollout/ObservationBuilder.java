@@ -150,7 +150,7 @@ final class ObservationBuilder {
                         session,
                         isEligible,
                         listener.isWithoutSecrets(),
-                        listener.delivery(),
+                        listener.delivery().withoutInheritedRestart(),
                         Registrations.NONE),
                 ObservationBuilder::decisive);
         clients.add(client);

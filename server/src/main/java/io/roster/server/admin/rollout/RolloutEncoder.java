@@ -49,6 +49,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<String> isVisible) {
                                     : Rollout.State.STATE_WITHDRAWN)
                     .setOutcome(Rollout.Outcome.valueOf("OUTCOME_" + outcome.kind()));
         }
+        Sentences.set(untested(), message::setUntested, message::setCodedUntested);
         return message.setState(Rollout.State.STATE_RUNNING)
                 .setPercent(status.rollout().step().percent())
                 .setStepMs(status.rollout().step().timeMs())
@@ -108,6 +109,13 @@ record RolloutEncoder(RolloutStatus status, Predicate<String> isVisible) {
                 progress().pause() == null ? RolloutText.ROLLOUT_WAITING.of() : RolloutText.ROLLOUT_PAUSED.of();
         return RolloutText.DETAILS_HIDDEN.of(
                 outcome == null ? running : new RolloutTexts(status.rollout()).withoutNames(outcome));
+    }
+
+    private Sentence untested() {
+        return status.overridden().stream()
+                        .allMatch(each -> isVisible.test(each.application().namespace()))
+                ? RolloutTexts.untested(status.overridden())
+                : RolloutText.DETAILS_HIDDEN.of(RolloutText.PARTLY_UNTESTED.of());
     }
 
     private Progress progress() {

@@ -6,11 +6,13 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.text.Sentence;
+import java.util.List;
 
 /**
  * A rollout, and what this member saw at its last check. The numbers are 0 when it has ended.
  *
  * @param reason why it has ended, or what it waits for besides the time; may name its chosen and failed clients
+ * @param overridden what the chosen clients do not test; empty when it has ended
  * @param listening how many clients listen to the configuration
  * @param delivered how many of them have the new content
  * @param applied how many of these have reported that they use it
@@ -22,6 +24,7 @@ public record RolloutStatus(
         ConfigKey key,
         Rollout rollout,
         Sentence reason,
+        List<OverriddenProperty> overridden,
         int listening,
         int delivered,
         int applied,

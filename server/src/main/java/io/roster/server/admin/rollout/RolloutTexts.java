@@ -95,6 +95,7 @@ record RolloutTexts(Rollout rollout) {
             List<Canary> canaries,
             Fleet fleet,
             List<Participant> participants,
+            List<OverriddenProperty> overridden,
             Failures failures,
             List<String> silent,
             long nowMs) {
@@ -134,14 +135,19 @@ record RolloutTexts(Rollout rollout) {
                 tolerated(failures.stored()),
                 advice(failures.stored()));
         return outcome(
-                Outcome.Kind.PROMOTED, untestedFirst(participants, text), RolloutText.ALL_STEPS_PASSED.of(), nowMs);
+                Outcome.Kind.PROMOTED,
+                untestedFirst(participants, overridden, text),
+                RolloutText.ALL_STEPS_PASSED.of(),
+                nowMs);
     }
 
-    Outcome byOperator(Outcome.Kind kind, ConfigChange change) {
+    Outcome byOperator(Outcome.Kind kind, ConfigChange change, List<OverriddenProperty> overridden) {
         Sentence text = clauses(message(change), tolerated(rollout.progress().failures()));
         return new Outcome(
                 kind,
-                kind == Outcome.Kind.PROMOTED ? untestedFirst(rollout.progress().participants(), text) : text,
+                kind == Outcome.Kind.PROMOTED
+                        ? untestedFirst(rollout.progress().participants(), overridden, text)
+                        : text,
                 change);
     }
 
@@ -166,16 +172,27 @@ record RolloutTexts(Rollout rollout) {
         return clauses(isUntested ? RolloutText.PARTLY_UNTESTED.of() : Sentence.EMPTY, message(outcome.change()));
     }
 
+    static Sentence untested(List<OverriddenProperty> overridden) {
+        return some(overridden.stream()
+                .sorted(OverriddenProperty.UNTESTED_FIRST)
+                .map(each -> (each.isPartial() ? RolloutText.VALUE_OVERRIDDEN_IN_SOME : RolloutText.VALUE_OVERRIDDEN)
+                        .of(each.name(), name(each.application()), each.source()))
+                .distinct()
+                .toList());
+    }
+
     static Sentence clauses(Sentence... parts) {
         return Sentence.join(CommonText.SEMICOLON, List.of(parts));
     }
 
-    private static Sentence untestedFirst(List<Participant> participants, Sentence rest) {
+    private static Sentence untestedFirst(
+            List<Participant> participants, List<OverriddenProperty> overridden, Sentence rest) {
         Sentence unstarted = names(participants, Participant::lacksStart);
         Sentence withCiphertext = names(participants, each -> each.has(Participant.Mark.CIPHERTEXT));
         Sentence untested = clauses(
                 unstarted.isEmpty() ? Sentence.EMPTY : RolloutText.START_UNTESTED.of(unstarted),
-                withCiphertext.isEmpty() ? Sentence.EMPTY : RolloutText.SECRETS_UNTESTED.of(withCiphertext));
+                withCiphertext.isEmpty() ? Sentence.EMPTY : RolloutText.SECRETS_UNTESTED.of(withCiphertext),
+                untested(OverriddenProperty.among(overridden, participants)));
         return untested.isEmpty() ? rest : RolloutText.UNTESTED_FIRST.of(untested, rest);
     }
 

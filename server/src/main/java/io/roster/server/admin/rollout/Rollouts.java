@@ -207,7 +207,7 @@ public final class Rollouts {
                 ? RolloutTexts.releasedForm(ReleasedRollouts.percent(released))
                 : new RolloutTexts(rollout).status(check == null ? Sentence.EMPTY : check.reason());
         if (check == null) {
-            return new RolloutStatus(entry.key(), rollout, reason, 0, 0, 0, 0, 0, released != null);
+            return new RolloutStatus(entry.key(), rollout, reason, List.of(), 0, 0, 0, 0, 0, released != null);
         }
         boolean isSameStep =
                 check.verdict().progress().step() == rollout.progress().step();
@@ -215,6 +215,7 @@ public final class Rollouts {
                 entry.key(),
                 rollout,
                 reason,
+                check.verdict().overridden(),
                 check.deliveries().size(),
                 check.count(any -> true),
                 check.count(Delivery.State.APPLIED::equals),
@@ -233,10 +234,15 @@ public final class Rollouts {
         });
     }
 
-    private static ConfigCommand end(ConfigEntry entry, Outcome.Kind kind, ConfigChange by) {
+    private ConfigCommand end(ConfigEntry entry, Outcome.Kind kind, ConfigChange by) {
         Rollout rollout = Objects.requireNonNull(entry.runningRollout());
+        List<OverriddenProperty> overridden =
+                kind == Outcome.Kind.PROMOTED ? statusOf(entry, rollout).overridden() : List.of();
         return new ConfigCommand.UpdateRollout(
-                entry.key(), rollout, rollout.progress(), new RolloutTexts(rollout).byOperator(kind, by));
+                entry.key(),
+                rollout,
+                OverriddenProperty.keepApplications(overridden, rollout.progress()),
+                new RolloutTexts(rollout).byOperator(kind, by, overridden));
     }
 
     private RolloutStatus change(ConfigKey key, Function<ConfigEntry, ConfigCommand> command) {

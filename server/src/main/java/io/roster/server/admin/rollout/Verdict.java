@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress what the durable state should be
  * @param outcome ends the rollout unless null
  * @param reason what it waits for besides the time
+ * @param overridden what the chosen clients do not test
  * @param healthyMs how much of the step has passed
  * @param mayExpose whether starting clients may take places
  */
@@ -25,6 +26,7 @@ record Verdict(
         Progress progress,
         @Nullable Outcome outcome,
         Sentence reason,
+        List<OverriddenProperty> overridden,
         long healthyMs,
         boolean mayExpose,
         Timers timers) {

@@ -16,6 +16,7 @@ import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +168,23 @@ class ApplicationRulesTest {
                 .startsWith("some values were not tested, because they need a restart and no client of web, report has"
                         + " started with them; the sealed values were not tested, because clients of report got only"
                         + " ciphertext; 4 of 4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, web", "false, some clients of web"})
+    void theOutcomeSaysWhereAPropertyWasOverriddenEvenAfterAServerRestart(boolean isEverywhere, String where) {
+        site.criteria = new Rollout.Criteria("", 0, true);
+        start(STEPS);
+        (isEverywhere ? site.clients : site.reached()).forEach(each -> each.overridden = Map.of("limit", "env"));
+        site.advance(30_000);
+
+        site.restartServer(3_000);
+
+        assertThat(site.end(Outcome.Kind.PROMOTED))
+                .startsWith("the value of limit was not tested in " + where + ", because env overrides it");
+        assertThat(site.rollout().progress().participants())
+                .as("these decide who may read it")
+                .hasSize(1);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.format.StoredMapper;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,7 @@ final class SimulatedClient {
     boolean hasStartedWithIt;
     boolean isImmune;
     boolean isWithoutSecrets;
+    Map<String, String> overridden = Map.of();
 
     /** Until then it has no instance, and a Nacos client has only read the content. */
     long readyAtMs;
@@ -122,7 +124,13 @@ final class SimulatedClient {
     }
 
     Delivery delivery() {
-        return new Delivery(revision, state, state == Delivery.State.REJECTED ? "port is no number" : "");
+        return new Delivery(
+                revision,
+                state,
+                state == Delivery.State.REJECTED ? "port is no number" : "",
+                List.of(),
+                false,
+                hasNewContent && state == Delivery.State.APPLIED ? overridden : Map.of());
     }
 
     ObservedInstance instance() {

@@ -54,6 +54,10 @@ public final class DeliveryText {
             lines.add("  Waiting for a restart: "
                     + ListenerText.names(summary.getRestartNamesList(), summary.getNeedsRestart()));
         }
+        for (ConfigDelivery.OverriddenProperty each : summary.getOverriddenPropertiesList()) {
+            lines.add("  In " + listeners(each.getListeners()) + ", "
+                    + ListenerText.overridden(each.getProperty(), each.getSource()));
+        }
         return lines;
     }
 

@@ -14,7 +14,7 @@ public final class ListenerText {
     private ListenerText() {}
 
     public static String state(ConfigListener listener) {
-        return switch (listener.getState()) {
+        String state = switch (listener.getState()) {
             case STATE_BEHIND -> "behind";
             case STATE_DELIVERED -> "delivered";
             case STATE_APPLIED -> "applied";
@@ -22,6 +22,14 @@ public final class ListenerText {
             case STATE_REJECTED -> "rejected: " + listener.getError();
             case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
         };
+        return state
+                + listener.getOverriddenPropertiesMap().entrySet().stream()
+                        .map(each -> "; " + overridden(each.getKey(), each.getValue()))
+                        .collect(Collectors.joining());
+    }
+
+    static String overridden(String property, String source) {
+        return property + " is overridden by " + source;
     }
 
     /** A server before 0.6 does not know the instance. */

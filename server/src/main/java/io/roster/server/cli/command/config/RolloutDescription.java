@@ -70,7 +70,8 @@ final class RolloutDescription {
         return rollout.getPercent() + " %: " + rollout.getReached() + " of "
                 + DeliveryText.listeners(rollout.getPrograms()) + " reached" + reports(rollout) + ", healthy for "
                 + Table.duration(rollout.getHealthyMs()) + " of the required " + Table.duration(rollout.getStepMs())
-                + (rollout.getReason().isEmpty() ? "" : "; " + rollout.getReason());
+                + (rollout.getReason().isEmpty() ? "" : "; " + rollout.getReason())
+                + (rollout.getUntested().isEmpty() ? "" : "; " + rollout.getUntested());
     }
 
     private static String reports(Rollout rollout) {

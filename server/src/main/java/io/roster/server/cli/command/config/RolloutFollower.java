@@ -47,22 +47,26 @@ final class RolloutFollower implements AutoCloseable {
         this.request = GetRolloutRequest.newBuilder().setKey(key).build();
     }
 
-    /** Shows each step when its clients have the content, and each lasting reason to wait. Returns the end. */
+    /** Shows each step when its clients have the content, each warning and each lasting wait. Returns the end. */
     Rollout follow(Rollout first, Consumer<Rollout> show) throws IOException {
         Rollout rollout = first;
         int shownPercent = 0;
+        String shownUntested = "";
         int pollsWithReason = 0;
         while (rollout.getState() == Rollout.State.STATE_RUNNING) {
             // Clients need a moment to report. A line about missing reports would alarm the user at each step.
             boolean isDelivered = rollout.getHealthyMs() > 0
                     || (rollout.getReached() >= Math.max(1, rollout.getQuota())
                             && rollout.getReason().isEmpty());
+            boolean isNewWarning =
+                    !rollout.getUntested().isEmpty() && !rollout.getUntested().equals(shownUntested);
             if (isDelivered && rollout.getPercent() > shownPercent) {
                 shownPercent = rollout.getPercent();
                 show.accept(rollout);
-            } else if (pollsWithReason == POLLS_BEFORE_REASON) {
+            } else if (isNewWarning || pollsWithReason == POLLS_BEFORE_REASON) {
                 show.accept(rollout);
             }
+            shownUntested = rollout.getUntested();
             Threads.sleep(POLL_MS, "following the rollout");
             Rollout next = poll(first.getRevision());
             pollsWithReason = !next.getReason().isEmpty() && next.getReason().equals(rollout.getReason())
