@@ -23,7 +23,7 @@ record PushedInstances(ServiceLists lists, String service, ServiceInstanceListSu
     @Override
     public Flux<List<ServiceInstance>> get() {
         Mono<List<ServiceInstance>> pushed = Mono.fromFuture(() -> lists.instances(service))
-                .map(Instances::weighted)
+                .map(Instances::all)
                 .filter(found -> !found.isEmpty());
         Mono<List<ServiceInstance>> fallback = Flux.defer(others).next().filter(found -> !found.isEmpty());
         return Mono.defer(() -> lists.isUnreachable(service)

@@ -84,10 +84,10 @@ class StarterIT {
                     application(boot, server.port(), "orders", newPort, patient, "--roster.instance.weight=3")) {
                 callUntil(() -> Packages.get(shopPort, "/orders").equals("" + newPort));
                 List<String> answers = new ArrayList<>();
-                callUntil(() -> answers.add(Packages.get(shopPort, "/orders")) && answers.size() == 133);
+                callUntil(() -> answers.add(Packages.get(shopPort, "/orders")) && answers.size() == 120);
                 assertThat(Collections.frequency(answers, "" + newPort))
                         .as("%s", added)
-                        .isEqualTo(100);
+                        .isBetween(86, 94);
 
                 old.stop();
                 callUntil(() -> !Packages.get(shopPort, "/orders").isEmpty() && old.awaitEnd(Duration.ZERO));
