@@ -98,6 +98,23 @@ An application with Roster's starter and a test with Roster's JUnit extension. E
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>net.devh</groupId>
+      <artifactId>grpc-client-spring-boot-starter</artifactId>
+      <version>3.1.0.RELEASE</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>2.0.13</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -150,4 +167,71 @@ An application with Roster's starter and a test with Roster's JUnit extension. E
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- These libraries change every application that has them, so only ConsumerLibrariesTest gets them. -->
+      <id>without-consumer-libraries</id>
+      <activation>
+        <property>
+          <name>test</name>
+          <value>!ConsumerLibrariesTest</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/ConsumerLibrariesTest*</exclude>
+                    <exclude>**/*$*</exclude>
+                  </excludes>
+                  <classpathDependencyExcludes>
+                    <exclude>net.devh:*</exclude>
+                    <exclude>io.grpc:*</exclude>
+                    <exclude>com.google.code.gson:gson</exclude>
+                    <exclude>com.google.protobuf:*</exclude>
+                    <exclude>jakarta.validation:*</exclude>
+                    <exclude>org.springframework.retry:spring-retry</exclude>
+                    <exclude>org.springframework:spring-webflux</exclude>
+                  </classpathDependencyExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Unless tests are selected by name, that test follows the others in a second JVM. -->
+      <id>all-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>consumer-libraries</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>ConsumerLibrariesTest</test>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

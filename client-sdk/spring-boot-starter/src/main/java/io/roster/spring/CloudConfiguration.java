@@ -12,6 +12,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -61,8 +62,8 @@ final class CloudConfiguration {
     }
 
     @Bean
-    HeartbeatEvents rosterHeartbeatEvents(ServiceNames names, ApplicationEventPublisher publisher) {
-        return new HeartbeatEvents(names, publisher);
+    HeartbeatEvents rosterHeartbeatEvents(ServiceNames names, ServiceLists lists, ApplicationContext context) {
+        return new HeartbeatEvents(names, lists, context);
     }
 
     @Bean

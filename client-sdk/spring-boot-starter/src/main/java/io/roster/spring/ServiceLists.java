@@ -28,6 +28,7 @@ final class ServiceLists {
     private final RosterProperties properties;
     private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
+    private final AtomicLong instanceChanges = new AtomicLong();
 
     ServiceLists(RosterClient client, RosterProperties properties) {
         this.client = client;
@@ -53,6 +54,11 @@ final class ServiceLists {
     /** Grows when a service gets its first healthy instance or loses its last, and when a lookup is worth repeating. */
     long changes() {
         return changes.get();
+    }
+
+    /** Grows with every other change of the healthy instances. */
+    long instanceChanges() {
+        return instanceChanges.get();
     }
 
     /** Ends the subscription of a service that is gone: a gateway looks up every service that ever exists. */
@@ -88,6 +94,7 @@ final class ServiceLists {
 
         @Override
         public void onChange(ServiceEvent event) {
+            Instances previous = pushed;
             boolean wasAvailable = isAvailable();
             Instances next = Instances.of(service.name(), event.instances().select(true));
             CompletableFuture<Instances> awaited;
@@ -98,6 +105,8 @@ final class ServiceLists {
             hasFailed = false;
             if (wasAvailable != isAvailable()) {
                 changes.incrementAndGet();
+            } else if (wasAvailable && !next.equals(previous)) {
+                instanceChanges.incrementAndGet();
             }
             Objects.requireNonNull(awaited).complete(next);
         }
