@@ -4,10 +4,10 @@ package io.roster.spring;
 
 import io.roster.client.Instance;
 import io.roster.client.ServiceName;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -31,12 +31,20 @@ final class OwnDescription {
         this.properties = properties.instance();
         this.environment = environment;
         this.metadata = new ConcurrentHashMap<>(properties.instance().metadata());
-        boolean hasCertificate = environment.containsProperty("server.ssl.bundle")
-                || environment.containsProperty("server.ssl.key-store")
-                || environment.containsProperty("server.ssl.certificate");
-        if (hasCertificate && environment.getProperty("server.ssl.enabled", Boolean.class, true)) {
+        if (hasTls(environment, "server.ssl")) {
             metadata.putIfAbsent(SECURE, "true");
         }
+    }
+
+    static boolean hasTls(Environment environment, String prefix) {
+        return Stream.of(".bundle", ".key-store", ".certificate")
+                        .anyMatch(name -> environment.containsProperty(prefix + name))
+                && environment.getProperty(prefix + ".enabled", Boolean.class, true);
+    }
+
+    static Optional<String> boundAddress(Environment environment, String property) {
+        return Optional.ofNullable(environment.getProperty(property))
+                .filter(address -> !address.equals("::") && !address.equals("0.0.0.0"));
     }
 
     /** Empty if the application has none. */
@@ -84,12 +92,11 @@ final class OwnDescription {
         return metadata;
     }
 
-    Instance instance(int port) {
+    Instance instance(int port, ActuatorLocation actuator) {
         return Instance.builder(ip(), port)
                 .cluster(cluster())
                 .weight(properties.weight())
-                .metadata(management())
-                .metadata(metadata)
+                .metadata(actuator.addTo(metadata, ip(), port))
                 .build();
     }
 
@@ -101,26 +108,7 @@ final class OwnDescription {
                 && !properties.networkInterface().isEmpty()) {
             return NetworkChoice.addressOf(properties.networkInterface());
         }
-        return boundAddress("server.address")
+        return boundAddress(environment, "server.address")
                 .orElseGet(() -> NetworkChoice.of(Binder.get(environment)).address());
-    }
-
-    private Optional<String> boundAddress(String property) {
-        return Optional.ofNullable(environment.getProperty(property))
-                .filter(address -> !address.equals("::") && !address.equals("0.0.0.0"));
-    }
-
-    /** Where the actuator is, if it has its own port. */
-    private Map<String, String> management() {
-        Map<String, String> entries = new HashMap<>();
-        String port = environment.getProperty("local.management.port");
-        if (port != null && !port.equals(environment.getProperty("local.server.port"))) {
-            String path = environment.getProperty("management.server.base-path", "")
-                    + environment.getProperty("management.endpoints.web.base-path", "/actuator");
-            entries.put("management.port", port);
-            entries.put("management.context-path", path.replace("//", "/"));
-            boundAddress("management.server.address").ifPresent(address -> entries.put("management.address", address));
-        }
-        return entries;
     }
 }

@@ -53,6 +53,7 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
     private final RosterClient client;
     private final RosterProperties.Own properties;
     private final OwnDescription description;
+    private final ActuatorLocation actuator;
     private final Observer observer;
 
     /** Completes at the readiness timeout; the first readiness state cancels it. */
@@ -83,6 +84,7 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         this.client = client;
         this.properties = properties;
         this.description = description;
+        this.actuator = new ActuatorLocation(context);
         this.observer = observer;
         // Only a context that SpringApplication runs has these arguments, and will be reported as ready.
         isReady = !properties.followReadiness() || !context.containsLocalBean("springApplicationArguments");
@@ -105,7 +107,10 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
                                 null, properties.readinessTimeout().toMillis(), TimeUnit.MILLISECONDS)
                         .thenRun(late::start);
             }
-            if (isWanted && !isReady && description.port() != null) {
+            if (isWanted && description.port() == null) {
+                log.info("the application is not registered, because it has no embedded web server. To register it,"
+                        + " for example as a WAR, set roster.instance.port.");
+            } else if (isWanted && !isReady) {
                 log.info(
                         "{} will be registered when the application is ready (roster.instance.follow-readiness)",
                         description.service());
@@ -251,10 +256,11 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             // The address and name stay, even if a refresh changes their properties.
             Registered own = registered == null
                     ? new Registered(
-                            description.service(), description.instance(Objects.requireNonNull(description.port())))
+                            description.service(),
+                            description.instance(Objects.requireNonNull(description.port()), actuator))
                     : new Registered(
                             registered.service(),
-                            description.instance(registered.instance().port()));
+                            description.instance(registered.instance().port(), actuator));
             registered = own;
             isListed = true;
             lastRequest = client.registerInstanceAsync(own.service(), own.instance())

@@ -62,6 +62,7 @@ class PrometheusIT {
                 .findFirst()
                 .orElseThrow()
                 .replace("8848", Integer.toString(serverPort))
+                .replace("metrics_path: /actuator/prometheus", "metrics_path: /metrics")
                 .replace("refresh_interval: 15s", "refresh_interval: 1s");
         Path configuration = Files.writeString(folder.resolve("prometheus.yml"), """
                 global:
@@ -130,6 +131,43 @@ class PrometheusIT {
             Process prometheus = startPrometheus(server.port());
             try {
                 awaitResult("up{service='orders', zone='a', version='1.2'} == 1");
+            } finally {
+                prometheus.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void theMetadataOfTheStarterLeadsToActuator() throws Exception {
+        try (TestServer server = TestServer.start();
+                RosterClient client = server.client().build()) {
+            List<Map<String, String>> metadata = List.of(
+                    Map.of(
+                            "management.port",
+                            "" + server.port(),
+                            "management.context-path",
+                            "/nacos/actuator",
+                            "secure",
+                            "true",
+                            "management.scheme",
+                            "http"),
+                    Map.of("management.context-path", "/", "secure", "true"),
+                    Map.of("management.port", "4", "management.scheme", "https"));
+            for (int i = 0; i < metadata.size(); i++) {
+                client.registerInstance(
+                        "orders",
+                        Instance.builder("127.0.0.1", i + 1)
+                                .metadata(metadata.get(i))
+                                .build());
+            }
+            Process prometheus = startPrometheus(server.port());
+            try {
+                awaitResult("up{service='orders'} == 1");
+                assertThat(get("targets").findValuesAsText("scrapeUrl"))
+                        .contains(
+                                "http://127.0.0.1:" + server.port() + "/nacos/actuator/prometheus",
+                                "https://127.0.0.1:2/prometheus",
+                                "https://127.0.0.1:4/metrics");
             } finally {
                 prometheus.destroyForcibly().waitFor();
             }

@@ -99,8 +99,10 @@ record EurekaDocuments(EurekaFormat format, Limits limits) {
         int managementPort =
                 Objects.requireNonNullElse(Ints.tryParse(metadata.getOrDefault("management.port", "")), key.port());
         String path = CharMatcher.is('/').trimFrom(metadata.getOrDefault("management.context-path", "actuator"));
-        String actuator =
-                EurekaMetadata.origin(isSecure, inUrl(key.ip()), managementPort) + (path.isEmpty() ? "" : '/' + path);
+        String scheme = metadata.get("management.scheme");
+        boolean isActuatorSecure = scheme == null ? isSecure : scheme.equals("https");
+        String actuator = EurekaMetadata.origin(isActuatorSecure, inUrl(key.ip()), managementPort)
+                + (path.isEmpty() ? "" : '/' + path);
         HeartbeatLimits lease = limits.heartbeatsOf(instance.values());
         return new EurekaFields(
                 instance.app(),

@@ -95,9 +95,13 @@ class EurekaFieldsTest extends Sites {
         site.register(
                 "stock",
                 Site.instance(2).putMetadata("management.port", "9").putMetadata("management.context-path", "/manage"));
+        site.register("vault", Site.instance(3).putMetadata("management.scheme", "https"));
 
         assertThat(eureka.get("/apps").findValuesAsText("healthCheckUrl"))
-                .containsExactly("http://127.0.0.9:1/actuator/health", "http://127.0.0.9:9/manage/health");
+                .containsExactly(
+                        "http://127.0.0.9:1/actuator/health",
+                        "http://127.0.0.9:9/manage/health",
+                        "https://127.0.0.9:3/actuator/health");
         assertThat(eureka.get("/apps").toString()).doesNotContain("forged");
         assertThat(eureka.status("DELETE /apps/ORDERS/forged")).isEqualTo(404);
     }

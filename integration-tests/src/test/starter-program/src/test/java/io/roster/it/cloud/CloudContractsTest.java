@@ -20,14 +20,20 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -152,6 +158,34 @@ class CloudContractsTest {
             assertThat(setStatus(port, "UP")).isBetween(200, 204);
             assertThat(operator.getAllInstances("managed")).containsExactly(listed);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "server.servlet.context-path=/shop spring.mvc.servlet.path=/api",
+                "management.server.port=0 management.server.address=127.0.0.1 management.server.base-path=/admin"
+                        + " server.ssl.key-store=${keys} server.ssl.key-store-password=secret"
+            })
+    void theHealthCheckOfTheManualReachesActuator(String properties, @TempDir Path folder) throws Exception {
+        try (var context = webApplication("checked", properties.split(" "))
+                .properties(
+                        "keys=" + (properties.contains("ssl") ? keyStore(folder) : ""),
+                        "management.endpoints.web.base-path=/manage",
+                        "roster.instance.metadata[roster.check]=http:/actuator/health;interval=1s")
+                .initializers((GenericApplicationContext each) -> each.registerBean(HealthProbes.class))
+                .run()) {
+            await().atMost(TIMEOUT).untilTrue(context.getBean(HealthProbes.class).hasArrived);
+        }
+    }
+
+    @Test
+    void anApplicationWithoutAWebServerSaysWhyItIsNotRegistered(CapturedOutput output) {
+        webApplication("portless", "spring.main.web-application-type=none")
+                .run()
+                .close();
+
+        assertThat(output).contains("it has no embedded web server", "set roster.instance.port");
     }
 
     @Test
@@ -343,6 +377,39 @@ class CloudContractsTest {
                         "spring.cloud.nacos.discovery.namespace (did you mean roster.namespace?)")
                 .noneMatch(line -> line.contains("grace") || line.contains("metadata"));
         assertThat(output).doesNotContain("hunter2");
+    }
+
+    /** The health endpoint asks every discovery client for its services. */
+    static final class HealthProbes implements DiscoveryClient {
+
+        final AtomicBoolean hasArrived = new AtomicBoolean();
+
+        @Override
+        public String description() {
+            return "probes";
+        }
+
+        @Override
+        public List<ServiceInstance> getInstances(String service) {
+            return List.of();
+        }
+
+        @Override
+        public List<String> getServices() {
+            hasArrived.set(true);
+            return List.of();
+        }
+    }
+
+    private static URI keyStore(Path folder) throws Exception {
+        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+        command.addAll(List.of("-genkeypair -keyalg EC -dname CN=a -keystore a.p12 -storepass secret".split(" ")));
+        assertThat(new ProcessBuilder(command)
+                        .directory(folder.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        return folder.resolve("a.p12").toUri();
     }
 
     private static final class Sidecar extends DefaultServiceInstance implements Registration {
