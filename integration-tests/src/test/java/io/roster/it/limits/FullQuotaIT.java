@@ -54,6 +54,10 @@ class FullQuotaIT {
     private static final Pattern TOO_LARGE =
             Pattern.compile("bytes of a response|Nacos clients accept at most|instances together|count is over limit");
 
+    private static final Predicate<String> CLOSED = Pattern.compile(
+                    "code=UNAVAILABLE, description=(Network closed|io exception)")
+            .asPredicate();
+
     private static final Predicate<String> BUSY =
             Pattern.compile("max-unread-bytes|max-partial-message-bytes: limit").asPredicate();
 
@@ -108,7 +112,7 @@ class FullQuotaIT {
 
             List<String> large = readEach(server, all);
             assertThat(large).as("large responses").isNotEmpty();
-            readTogether(server, all, large);
+            readTogether(server, reader, all, large);
 
             if (fill == QuotaFill.LONG_METADATA) {
                 checkListsAreComplete(all, count + 1);
@@ -213,14 +217,20 @@ class FullQuotaIT {
         return large;
     }
 
-    private static void readTogether(SmallServer server, Map<String, Reads.Read> all, List<String> names)
-            throws Exception {
+    private static void readTogether(
+            SmallServer server, GrpcPort reader, Map<String, Reads.Read> all, List<String> names) throws Exception {
         List<Callable<Reads.Result>> requests =
                 Lists.transform(names, name -> () -> send(server, name, Objects.requireNonNull(all.get(name))));
         for (List<Callable<Reads.Result>> some : Lists.partition(requests, AT_ONCE)) {
-            assertThat(AtOnce.send(some))
-                    .map(Reads.Result::error)
-                    .allMatch(error -> isServedOrTooLarge(error) || BUSY.test(error));
+            List<String> errors = new ArrayList<>(Lists.transform(AtOnce.send(some), Reads.Result::error));
+            // On a busy machine, reading one response can take so long that the server rightly closes the connection.
+            if (errors.removeIf(CLOSED)) {
+                await("a slow consumer in " + server.output())
+                        .atMost(Timeouts.EVENT)
+                        .until(server::hasClosedSlowConsumer);
+                var unusedSession = new NacosRequests(reader);
+            }
+            assertThat(errors).allMatch(error -> isServedOrTooLarge(error) || BUSY.test(error));
         }
     }
 

@@ -107,6 +107,12 @@ final class SmallServer implements AutoCloseable {
         return all.subList(Math.max(0, all.size() - 10), all.size());
     }
 
+    /** Whether it has closed a connection that took too long to read while the memory for responses was used up. */
+    boolean hasClosedSlowConsumer() {
+        return process.output().stream()
+                .anyMatch(line -> line.contains("connections closed because of unread responses"));
+    }
+
     /** The errors that the server has printed. */
     List<String> errors() {
         return process.output().stream()
