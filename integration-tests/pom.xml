@@ -255,6 +255,20 @@ SPDX-License-Identifier: Apache-2.0
       </plugin>
 
       <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <include>src/test/refresh-program/src/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
+
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- The fault tests run last, after the tests that may run in parallel. -->

@@ -1,0 +1,3 @@
+# SPDX-FileCopyrightText: The Roster authors
+# SPDX-License-Identifier: Apache-2.0
+roster.namespace: prod
