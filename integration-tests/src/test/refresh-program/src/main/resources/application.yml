@@ -20,6 +20,4 @@ roster:
     stop-delay: 0
   config.refreshable:
     - sms
-    - spring.cloud.gateway.server.webmvc.routes
-    - spring.cloud.gateway.server.webflux.discovery.locator
 orders.currency: EUR

@@ -31,7 +31,8 @@ record BeanProperty(
         if (owner == null || index == key.getNumberOfElements()) {
             return Optional.empty();
         }
-        ConfigurationPropertyName wanted = key.subName(index).chop(1);
+        ConfigurationPropertyName wanted =
+                PropertyValues.name(key.getElement(index, ConfigurationPropertyName.Form.UNIFORM));
         List<Method> accessors = accessors(owner.getClass())
                 .filter(each -> PropertyValues.name(nameOf(each)).equals(wanted))
                 .toList();

@@ -31,7 +31,10 @@ final class StartupUses {
             "logging.level",
             "roster.config.refreshable",
             "spring.cloud.gateway.server.webflux.default-filters",
+            "spring.cloud.gateway.server.webflux.discovery.locator.filters",
+            "spring.cloud.gateway.server.webflux.discovery.locator.include-expression",
             "spring.cloud.gateway.server.webflux.routes",
+            "spring.cloud.gateway.server.webmvc.routes",
             "spring.config"));
 
     /** Those that certainly keep their values. */
