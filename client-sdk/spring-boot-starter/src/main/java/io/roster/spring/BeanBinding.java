@@ -5,7 +5,6 @@ package io.roster.spring;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,7 +29,9 @@ final class BeanBinding extends AbstractBindHandler {
     /** The map, collection or array that is being bound. Its entries are new objects. */
     private @Nullable ConfigurationPropertyName container;
 
+    private Runnable afterSetter = () -> {};
     private boolean isComplete = true;
+    private boolean hasSetAll;
 
     BeanBinding(BindHandler parent, Function<@Nullable Object, @Nullable BoundBean> beans) {
         super(parent);
@@ -39,6 +40,7 @@ final class BeanBinding extends AbstractBindHandler {
 
     @Override
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        endSetter();
         Supplier<T> getter = target.getValue();
         if (root == null) {
             root = name;
@@ -48,6 +50,9 @@ final class BeanBinding extends AbstractBindHandler {
                 return null;
             }
             bean = beans.apply(instance);
+            if (bean != null && !bean.isDryRun()) {
+                bean.onStart();
+            }
         }
         BoundBean owner = ownerOf(name);
         Class<?> type = target.getType().toClass();
@@ -64,6 +69,7 @@ final class BeanBinding extends AbstractBindHandler {
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        endSetter();
         BoundBean owner = ownerOf(name);
         if (owner == null) {
             return super.onSuccess(name, target, context, result);
@@ -72,11 +78,16 @@ final class BeanBinding extends AbstractBindHandler {
             return null;
         }
         Object value = super.onSuccess(name, target, context, result);
+        if (value == null) {
+            return null;
+        }
         bound.add(name);
         if (!name.equals(root) || name.equals(container)) {
-            owner.saveDefault(name, target.getValue());
+            afterSetter = owner.track(name, target.getValue())
+                    .onValue(owner.property(name).orElse(null), value);
             if (owner.isInUse() && target.getValue() != null && owner.has(name)) {
-                return replace(owner, name, value);
+                owner.property(name).ifPresent(this::saveForUndo);
+                owner.setEntries(name, value);
             }
         }
         return value;
@@ -86,7 +97,7 @@ final class BeanBinding extends AbstractBindHandler {
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
-        if (bean != null && name.equals(root) && !bean.isDryRun() && bean.onFailure(error)) {
+        if (bean != null && name.equals(root) && !hasSetAll && !bean.isDryRun() && bean.onFailure(error)) {
             undo.forEach(BoundBean::tryTo);
             isComplete = false;
             return null;
@@ -103,9 +114,16 @@ final class BeanBinding extends AbstractBindHandler {
             return;
         }
         if (bean != null && name.equals(root)) {
+            hasSetAll = true;
             bean.onBound(bound);
         }
         super.onFinish(name, target, context, result);
+    }
+
+    /** The binder calls a setter between the end of its property and the start of the next, or the end of the parent. */
+    private void endSetter() {
+        BoundBean.tryTo(afterSetter);
+        afterSetter = () -> {};
     }
 
     private @Nullable BoundBean ownerOf(ConfigurationPropertyName name) {
@@ -118,21 +136,16 @@ final class BeanBinding extends AbstractBindHandler {
         if (owner.isDryRun()) {
             return (T) Containers.copy(getter.get());
         }
-        owner.saveDefault(name, getter);
-        return owner.isInUse() && owner.has(name) ? (T) owner.copyOfDefault(name) : getter.get();
+        BoundProperty property = owner.track(name, getter);
+        return owner.isInUse() && owner.has(name) ? (T) property.copyOfInitial() : getter.get();
     }
 
-    /** The binder calls a setter itself. Without one, it expects the value that the getter returns. */
-    private @Nullable Object replace(BoundBean owner, ConfigurationPropertyName name, @Nullable Object value) {
-        Optional<BeanProperty> property = owner.property(name);
-        if (property.map(BeanProperty::setter).isEmpty()) {
-            owner.set(name, value);
-        } else {
-            BoundBean.tryTo(() -> {
-                Object former = property.get().get();
-                undo.push(() -> owner.set(name, former));
-            });
-        }
-        return value;
+    private void saveForUndo(BeanProperty property) {
+        BoundBean.tryTo(() -> {
+            Object former = property.get();
+            if (property.getter() != null) {
+                undo.push(() -> property.set(former));
+            }
+        });
     }
 }

@@ -6,7 +6,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -57,13 +60,42 @@ record BeanProperty(
         return getter == null ? null : ReflectionUtils.invokeMethod(getter, owner);
     }
 
-    /** Without a setter, it replaces the field that has the present value. Returns false if there is none. */
-    @SuppressWarnings("ReferenceEquality")
+    /** The field that has the setter's name and type. Accessors may convert its value, or fall back to another. */
+    Optional<Field> field() {
+        return Optional.ofNullable(setter)
+                .flatMap(method -> Optional.ofNullable(fieldOf(method))
+                        .filter(field -> ClassUtils.isAssignable(field.getType(), method.getParameterTypes()[0])
+                                && field.trySetAccessible()));
+    }
+
+    /** Bypasses the setter. Does nothing without a {@link #field}. */
+    void setField(@Nullable Object value) {
+        field().filter(field -> !Objects.deepEquals(ReflectionUtils.getField(field, owner), value))
+                .ifPresent(field -> ReflectionUtils.setField(field, owner, value));
+    }
+
+    /** The values of all fields of the owner. */
+    Map<Field, @Nullable Object> fields() {
+        Map<Field, @Nullable Object> values = new HashMap<>();
+        ReflectionUtils.doWithFields(
+                owner.getClass(),
+                field -> values.put(field, field.get(owner)),
+                field -> ReflectionUtils.COPYABLE_FIELDS.matches(field) && field.trySetAccessible());
+        return values;
+    }
+
+    /** Returns false if there is neither a setter nor a field. */
     boolean set(@Nullable Object value) {
         if (setter != null) {
             ReflectionUtils.invokeMethod(setter, owner, new Object[] {value});
             return true;
         }
+        return replaceField(value);
+    }
+
+    /** Replaces the field that has the getter's value. Returns false if there is none. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean replaceField(@Nullable Object value) {
         Object present = get();
         ReflectionUtils.doWithFields(
                 owner.getClass(),
@@ -85,11 +117,17 @@ record BeanProperty(
                 .filter(each -> each.getParameterCount() == (each.getName().startsWith("set") ? 1 : 0));
     }
 
+    static String propertyOf(String accessor) {
+        return StringUtils.uncapitalizeAsProperty(ACCESSOR.matcher(accessor).replaceFirst(""));
+    }
+
+    private static @Nullable Field fieldOf(Method accessor) {
+        return ReflectionUtils.findField(accessor.getDeclaringClass(), propertyOf(accessor.getName()));
+    }
+
     private static String nameOf(Method accessor) {
-        String name = StringUtils.uncapitalizeAsProperty(
-                ACCESSOR.matcher(accessor.getName()).replaceFirst(""));
-        Field field = ReflectionUtils.findField(accessor.getDeclaringClass(), name);
+        Field field = fieldOf(accessor);
         Name renamed = field == null ? null : field.getAnnotation(Name.class);
-        return renamed == null ? name : renamed.value();
+        return renamed == null ? propertyOf(accessor.getName()) : renamed.value();
     }
 }

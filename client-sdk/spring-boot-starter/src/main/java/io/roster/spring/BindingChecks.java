@@ -104,7 +104,7 @@ final class BindingChecks {
             // The dry run serves beans that cannot be copied. Only a copy shows what setters and validators say.
             add(() -> state.dryRun(() -> bind(name, bean.getInstance())));
             Consumer<Object> prepare = definition.getFactoryMethodName() == null ? copy -> {} : state::copyDefaults;
-            add(() -> bindCopy(name, PropertiesBeans.type(bean), prepare));
+            add(() -> state.copyValid(bindCopy(name, PropertiesBeans.type(bean), prepare)));
         } else if (PropertiesBeans.isValueObject(bean)
                 && definition instanceof AbstractBeanDefinition supplied
                 && supplied.getInstanceSupplier() != null) {
@@ -133,13 +133,15 @@ final class BindingChecks {
         }
     }
 
-    /** A copy of a resource, such as a connection pool, would leak. */
-    private void bindCopy(String name, Class<?> type, Consumer<Object> prepare) {
-        if (!AutoCloseable.class.isAssignableFrom(type)) {
-            Object copy = BeanUtils.instantiateClass(type);
-            prepare.accept(copy);
-            bind(name, copy);
+    /** Returns false for a resource, such as a connection pool, because a copy would leak. */
+    private boolean bindCopy(String name, Class<?> type, Consumer<Object> prepare) {
+        if (AutoCloseable.class.isAssignableFrom(type)) {
+            return false;
         }
+        Object copy = BeanUtils.instantiateClass(type);
+        prepare.accept(copy);
+        bind(name, copy);
+        return true;
     }
 
     private void bind(String name, Object instance) {

@@ -2,15 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,19 +33,19 @@ final class BoundBean {
     private final ConfigurationPropertyName prefix;
     private final InitDefaults initDefaults;
 
-    /** For each bound property, the value that the code had given it. */
-    private final Map<ConfigurationPropertyName, @Nullable Object> defaults = new HashMap<>();
+    private final Map<ConfigurationPropertyName, BoundProperty> properties = new HashMap<>();
 
-    /** The bound properties whose former values cannot be read. */
-    private final Set<ConfigurationPropertyName> unreadable = new HashSet<>();
+    /** What the init method gives the properties without a key. */
+    private Map<ConfigurationPropertyName, @Nullable Object> computed = Map.of();
 
-    /** The containers of properties without a setter. Other beans may have kept them. */
+    /** The containers that a bean never replaces itself. Other beans may have kept them. */
     private final Map<ConfigurationPropertyName, Object> firstContainers = new HashMap<>();
 
     private volatile Set<ConfigurationPropertyName> leftovers = Set.of();
     private volatile @Nullable Thread checking;
     private volatile boolean isInUse;
     private volatile boolean hasRefused;
+    private volatile boolean isCopyValid;
 
     BoundBean(ConfigurationPropertiesBean bean, InitDefaults initDefaults) {
         this.instance = bean.getInstance();
@@ -56,7 +58,7 @@ final class BoundBean {
         return leftovers;
     }
 
-    /** Whether it is a running resource that has not taken its last values. */
+    /** Whether it has not taken its last values, although a new instance may. */
     boolean hasRefused() {
         return hasRefused;
     }
@@ -67,6 +69,11 @@ final class BoundBean {
 
     boolean isDryRun() {
         return Thread.currentThread().equals(checking);
+    }
+
+    /** Sets whether a new instance has accepted the values of the running refresh. */
+    void copyValid(boolean isValid) {
+        isCopyValid = isValid;
     }
 
     /** Lets a binding convert the values, but not set them. */
@@ -87,10 +94,17 @@ final class BoundBean {
                 field -> ReflectionUtils.COPYABLE_FIELDS.matches(field)
                         && Containers.isSimple(field.getType())
                         && field.trySetAccessible());
-        defaults.forEach((name, value) -> {
+        properties.forEach((name, bound) -> {
+            Object value = bound.copyOfInitial();
             if (value == null || Containers.includes(value.getClass()) || Containers.isSimple(value.getClass())) {
                 tryTo(() -> BeanProperty.find(copy, name, prefix.getNumberOfElements())
-                        .ifPresent(property -> property.set(Containers.copy(value))));
+                        .ifPresent(property -> {
+                            if (property.setter() == null) {
+                                property.replaceField(value);
+                            } else {
+                                property.setField(value);
+                            }
+                        }));
             }
         });
     }
@@ -105,75 +119,82 @@ final class BoundBean {
     }
 
     /** Before a property is bound. The getter is null if there is none. */
-    void saveDefault(ConfigurationPropertyName name, @Nullable Supplier<?> getter) {
-        if (!defaults.containsKey(name)
-                && !unreadable.contains(name)
-                && (getter == null || !tryTo(() -> defaults.put(name, Containers.copy(getter.get()))))) {
-            unreadable.add(name);
-        }
+    BoundProperty track(ConfigurationPropertyName name, @Nullable Supplier<?> getter) {
+        return properties.computeIfAbsent(
+                name, absent -> new BoundProperty(property(name).orElse(null), getter));
     }
 
-    @Nullable
-    Object copyOfDefault(ConfigurationPropertyName name) {
-        return Containers.copy(defaults.get(name));
-    }
-
-    /** A container is replaced whole, so that readers see all its old or all its new entries. */
-    void set(ConfigurationPropertyName name, @Nullable Object value) {
-        BeanProperty property = property(name).orElse(null);
-        if (property == null) {
-            if (name.equals(prefix) && value != null) {
-                Containers.update(instance, value);
-            }
-        } else if (property.setter() != null) {
-            property.set(value);
-        } else if (value != null && Containers.includes(value.getClass())) {
-            Object first = firstContainers.computeIfAbsent(name, absent -> property.get());
-            if (!property.set(value) && first != null) {
-                Containers.update(first, value);
-            }
+    /**
+     * Gives a property's container other entries, as the binder does before it calls a setter. The container is replaced
+     * whole, so that readers see all its old or all its new entries.
+     */
+    void setEntries(ConfigurationPropertyName name, @Nullable Object entries) {
+        if (entries == null || !Containers.includes(entries.getClass())) {
+            return;
         }
-    }
-
-    /** Ends a binding: the properties that it has not bound get their defaults back. */
-    void onBound(Set<ConfigurationPropertyName> bound) {
-        List<ConfigurationPropertyName> removed = defaults.keySet().stream()
-                .filter(name -> !bound.contains(name))
-                .sorted(Comparator.comparing(ConfigurationPropertyName::getNumberOfElements))
-                .toList();
-        Map<ConfigurationPropertyName, @Nullable Object> values = new LinkedHashMap<>();
-        removed.forEach(name -> values.put(name, defaults.get(name)));
-        if (isInUse) {
-            values.putAll(initDefaults.compute(bound, Set.copyOf(removed)));
+        if (name.equals(prefix)) {
+            Containers.update(instance, entries);
         }
-        Set<ConfigurationPropertyName> left = new HashSet<>();
-        values.forEach((name, value) -> {
-            if (tryTo(() -> set(name, value))) {
-                defaults.remove(name);
-            } else {
-                left.add(name);
+        property(name).ifPresent(property -> {
+            Object present = property.get();
+            boolean isKept = property.setter() == null
+                    || property.field()
+                            .filter(field -> Modifier.isFinal(field.getModifiers()))
+                            .isPresent();
+            if (property.replaceField(Containers.copy(entries))) {
+                if (isKept && present != null) {
+                    firstContainers.putIfAbsent(name, present);
+                }
+            } else if (present != null && property.setter() == null) {
+                Containers.update(present, entries);
             }
         });
-        unreadable.stream()
-                .filter(name -> !bound.contains(name)
-                        && property(name).map(BeanProperty::setter).isPresent())
-                .forEach(left::add);
-        firstContainers.keySet().removeIf(name -> !has(name));
-        firstContainers.forEach((name, first) -> property(name)
-                .map(BeanProperty::get)
-                .ifPresent(present ->
-                        tryTo(() -> Containers.update(first, Objects.requireNonNull(Containers.copy(present))))));
-        leftovers = left;
+    }
+
+    /** Before a binding. */
+    void onStart() {
+        computed = Map.of();
+        forEachContainer(BoundProperty::findAddedEntries);
+    }
+
+    /** The init method has found its own results this time, and may have added to them. */
+    void onInitialized() {
+        computed.forEach((name, value) -> tryTo(() -> {
+            setEntries(name, value);
+            property(name).ifPresent(property -> property.setField(value));
+        }));
+        updateFirstContainers();
+        forEachContainer(BoundProperty::noteOwnEntries);
+    }
+
+    /** Ends a binding: the properties that it has not bound get the values that they have without a key. */
+    void onBound(Set<ConfigurationPropertyName> bound) {
+        if (isInUse) {
+            Set<ConfigurationPropertyName> removed = new HashSet<>(properties.keySet());
+            removed.removeAll(bound);
+            computed = initDefaults.compute(bound, removed, copy -> setAgain(copy, bound));
+            if (!removed.isEmpty()) {
+                keepingValues(bound, () -> resetAll(removed));
+            }
+            computed.forEach(
+                    (name, value) -> property(name).ifPresent(property -> property.setField(Containers.copy(value))));
+            updateFirstContainers();
+            removed.retainAll(properties.keySet());
+            leftovers = removed;
+        }
         hasRefused = false;
         isInUse = true;
     }
 
-    /** Whether a failure says that a resource, such as a connection pool, takes no new values while it runs. */
+    /**
+     * Whether a failure is due to the running instance rather than to the values. A connection pool may take no new
+     * address, and a setter may compare its argument with a value that has not changed yet.
+     */
     boolean onFailure(Exception failure) {
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-        hasRefused = isInUse
-                && instance instanceof AutoCloseable
+        boolean isSealed = instance instanceof AutoCloseable
                 && (cause instanceof UnsupportedOperationException || cause instanceof IllegalStateException);
+        hasRefused = isInUse && (isSealed || isCopyValid);
         return hasRefused;
     }
 
@@ -186,5 +207,67 @@ final class BoundBean {
             log.debug("a property cannot be read or restored: {}", ConfigImports.withoutMessage(failure));
             return false;
         }
+    }
+
+    private void setAgain(Object copy, Set<ConfigurationPropertyName> bound) {
+        properties.forEach((name, state) -> {
+            if (bound.contains(name) && state.isSimple()) {
+                BeanProperty.find(copy, name, prefix.getNumberOfElements())
+                        .filter(property -> property.setter() != null)
+                        .ifPresent(state::setAgain);
+            }
+        });
+    }
+
+    /** A nested object goes before its properties, so that no reader sees it half reset. */
+    private void resetAll(Set<ConfigurationPropertyName> removed) {
+        removed.stream()
+                .sorted(Comparator.comparing(ConfigurationPropertyName::getNumberOfElements))
+                .filter(name -> tryTo(() -> reset(name, Objects.requireNonNull(properties.get(name)))))
+                .forEach(properties::remove);
+    }
+
+    private void reset(ConfigurationPropertyName name, BoundProperty bound) {
+        Object value = Containers.copy(computed.getOrDefault(name, bound.valueWithoutKey()));
+        property(name)
+                .filter(property -> property.setter() != null)
+                .ifPresentOrElse(property -> bound.reset(property, value), () -> setEntries(name, value));
+    }
+
+    /** A removed key may be a former name of one that is still set. */
+    private void keepingValues(Set<ConfigurationPropertyName> bound, Runnable change) {
+        List<Runnable> repairs = new ArrayList<>();
+        properties.forEach((name, state) -> tryTo(() -> property(name)
+                .filter(unused -> bound.contains(name))
+                .ifPresent(property -> {
+                    Object value = property.get();
+                    repairs.add(() -> {
+                        if (!Objects.deepEquals(value, property.get())) {
+                            state.setAgain(property);
+                        }
+                    });
+                })));
+        change.run();
+        repairs.forEach(BoundBean::tryTo);
+    }
+
+    private void forEachContainer(BiConsumer<BoundProperty, @Nullable Object> action) {
+        properties.forEach((name, bound) -> {
+            if (bound.isContainer()) {
+                tryTo(() -> action.accept(
+                        bound,
+                        name.equals(prefix)
+                                ? instance
+                                : property(name).map(BeanProperty::get).orElse(null)));
+            }
+        });
+    }
+
+    private void updateFirstContainers() {
+        firstContainers.keySet().removeIf(name -> !has(name));
+        firstContainers.forEach((name, first) -> property(name)
+                .map(BeanProperty::get)
+                .ifPresent(present ->
+                        tryTo(() -> Containers.update(first, Objects.requireNonNull(Containers.copy(present))))));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -38,6 +39,10 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
         return all;
     }
 
+    void onRefreshEnded() {
+        beans.forEach((instance, bean) -> bean.copyValid(false));
+    }
+
     /** Just before the post-processor that binds. */
     @Override
     public int getOrder() {
@@ -56,6 +61,12 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
                 beans.put(instance, new BoundBean(bean, new InitDefaults(bean, definition, factory)));
             }
         }
+        return instance;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object instance, String name) {
+        Optional.ofNullable(of(instance)).ifPresent(BoundBean::onInitialized);
         return instance;
     }
 

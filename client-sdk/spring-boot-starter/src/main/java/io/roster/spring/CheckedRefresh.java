@@ -63,6 +63,8 @@ final class CheckedRefresh implements Refresher {
     @Override
     public void run(ConfigImports imports, PropertyValues atStart) {
         if (logLevels == null) {
+            // A runner may still be running.
+            imports.startup().reads().stop(context.getEnvironment());
             logLevels = new LogLevels(context, imports.startup().reads().initialLevels());
         }
         Attempt started = new Attempt(imports, atStart, logLevels);
@@ -78,6 +80,7 @@ final class CheckedRefresh implements Refresher {
             throw failure;
         } finally {
             attempt.remove();
+            bound.onRefreshEnded();
         }
     }
 

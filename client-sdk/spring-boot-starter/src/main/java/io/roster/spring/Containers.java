@@ -6,6 +6,7 @@ import java.time.temporal.TemporalAmount;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,25 @@ final class Containers {
         return copy;
     }
 
+    /** A copy of a container without the keys or elements of another; null if the value is no container. */
+    static @Nullable Object without(@Nullable Object value, @Nullable Object others) {
+        if (value == null || !includes(value.getClass())) {
+            return null;
+        }
+        Object rest = copy(value);
+        members(rest).removeAll(new HashSet<>(members(others)));
+        return rest;
+    }
+
+    /** Does nothing unless both are containers. */
+    static void addMissing(@Nullable Object container, @Nullable Object entries) {
+        if (container instanceof Map<?, ?> map && entries instanceof Map<?, ?> more) {
+            more.forEach(((Map<Object, Object>) map)::putIfAbsent);
+        } else if (container instanceof Collection<?> collection) {
+            members(without(entries, collection)).forEach(((Collection<Object>) collection)::add);
+        }
+    }
+
     /** Gives a container the entries of another. It is emptied in between only if its order requires that. */
     static void update(Object container, Object entries) {
         if (container instanceof Map<?, ?> map) {
@@ -77,6 +97,13 @@ final class Containers {
         } else if (list.size() < wanted.size()) {
             list.addAll(wanted.subList(list.size(), wanted.size()));
         }
+    }
+
+    private static Collection<?> members(@Nullable Object container) {
+        if (container instanceof Map<?, ?> map) {
+            return map.keySet();
+        }
+        return container instanceof Collection<?> collection ? collection : List.of();
     }
 
     private static Object newLike(Object container) {

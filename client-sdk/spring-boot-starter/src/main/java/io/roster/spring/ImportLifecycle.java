@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
@@ -89,7 +91,6 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         } else if (event instanceof ApplicationStartedEvent started
                 && !imports.all().isEmpty()) {
             ConfigurableApplicationContext context = started.getApplicationContext();
-            imports.startup().reads().stop(context.getEnvironment());
             // A runner may never return.
             Duration patience =
                     RosterProperties.of(Binder.get(context.getEnvironment())).timeout();
@@ -130,6 +131,10 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             if (event instanceof ContextClosedEvent closed
                     && closed.getApplicationContext().equals(context)) {
                 close(id);
+            } else if (event instanceof AvailabilityChangeEvent<?> change
+                    && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+                // This follows the runners and the listeners of the ready event.
+                imports.startup().reads().stopIfObserved(context.getEnvironment());
             }
         });
     }

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -24,6 +26,9 @@ import org.springframework.core.env.MutablePropertySources;
 final class StartupReads {
     private static final String SOURCE = "rosterReads";
 
+    private static final Pattern PLUMBING =
+            Pattern.compile("(java|jdk|org\\.springframework|io\\.roster\\.spring|com\\.ulisesbocchio)\\..*");
+
     /** What these read is known from the beans and their annotations, or is read again in a refresh. */
     private static final List<String> KNOWN_READERS = List.of(
             "org.springframework.boot.context.properties.ConfigurationPropertiesBinder",
@@ -33,30 +38,40 @@ final class StartupReads {
             "io.roster.spring.BindingChecks",
             "io.roster.spring.PropertyValues");
 
-    private final Set<ConfigurationPropertyName> names = ConcurrentHashMap.newKeySet();
+    /** The reader is the nearest class outside of Spring and the JDK. */
+    private record Read(ConfigurationPropertyName name, String reader) {}
+
+    private final Set<Read> reads = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread observed;
     private volatile @Nullable Map<String, LogLevel> initialLevels;
 
     void start(ConfigurableEnvironment environment) {
-        observe(environment, names::add);
+        observe(environment, reads::add);
     }
 
-    /** Code that reads a key again during a refresh, as a listener of its events does, keeps no old value. */
+    /** A class that reads its key again during a refresh, as a listener of its events does, keeps no old value. */
     void startRefresh(ConfigurableEnvironment environment) {
-        observe(environment, names::remove);
+        observe(environment, reads::remove);
+    }
+
+    /** Leaves a refresh on another thread alone. */
+    void stopIfObserved(ConfigurableEnvironment environment) {
+        if (Thread.currentThread().equals(observed)) {
+            stop(environment);
+        }
     }
 
     void stop(ConfigurableEnvironment environment) {
         observed = null;
         environment.getPropertySources().remove(SOURCE);
         // Only code that lists all properties reads this one, and then the reads say nothing about a key.
-        if (names.contains(PropertyValues.name(ImportLifecycle.ID))) {
-            names.clear();
+        if (names().contains(PropertyValues.name(ImportLifecycle.ID))) {
+            reads.clear();
         }
     }
 
     Set<ConfigurationPropertyName> names() {
-        return Set.copyOf(names);
+        return reads.stream().map(Read::name).collect(Collectors.toSet());
     }
 
     /** The log levels just before Spring Boot applied {@code logging.level}, such as those of {@code logback.xml}. */
@@ -64,7 +79,7 @@ final class StartupReads {
         return Objects.requireNonNullElse(initialLevels, Map.of(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.INFO));
     }
 
-    private void observe(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onRead) {
+    private void observe(ConfigurableEnvironment environment, Consumer<Read> onRead) {
         observed = Thread.currentThread();
         MutablePropertySources sources = environment.getPropertySources();
         // Spring Boot's view of all sources stays first.
@@ -79,18 +94,26 @@ final class StartupReads {
         });
     }
 
-    private void note(String key, Consumer<ConfigurationPropertyName> onRead) {
+    private void note(String key, Consumer<Read> onRead) {
         if (key.equals(LogLevels.PREFIX) && isCalledBy(List.of(LoggingApplicationListener.class.getName()))) {
             // Only the first read comes before the levels change.
             initialLevels = Objects.requireNonNullElseGet(initialLevels, LogLevels::configured);
         }
         ConfigurationPropertyName name = PropertyValues.name(key);
         if (!name.isEmpty() && !StartupUses.isFramework(name) && !isCalledBy(KNOWN_READERS)) {
-            onRead.accept(name);
+            onRead.accept(new Read(name, reader()));
         }
     }
 
     private static boolean isCalledBy(List<String> classes) {
         return StackWalker.getInstance().walk(frames -> frames.anyMatch(each -> classes.contains(each.getClassName())));
+    }
+
+    private static String reader() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .filter(name -> !PLUMBING.matcher(name).matches())
+                        .findFirst()
+                        .orElse(""));
     }
 }

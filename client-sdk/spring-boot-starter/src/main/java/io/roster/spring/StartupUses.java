@@ -5,6 +5,7 @@ package io.roster.spring;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -61,12 +62,21 @@ final class StartupUses {
         for (String name : factory.getBeanDefinitionNames()) {
             if (BindingChecks.isPlainSingleton(factory, name)) {
                 texts.addAll(Placeholders.of(factory, name).texts());
+                // A configuration class in the refresh scope is created again, but its singletons are not.
+                Optional.ofNullable(factory.getBeanDefinition(name).getFactoryBeanName())
+                        .filter(creator -> factory.containsBeanDefinition(creator)
+                                && BindingChecks.isRefreshScoped(factory, creator))
+                        .ifPresent(creator -> Placeholders.of(factory, creator)
+                                .texts()
+                                .forEach(text ->
+                                        doubtful.addAll(atStart.text(text).origins())));
             }
         }
         // A text knows its default value, so it is the better judge of its keys.
         Set<ConfigurationPropertyName> read = new HashSet<>(startup.reads().names());
         texts.forEach(text -> read.removeAll(atStart.text(text).origins()));
         doubtful.addAll(read);
+        doubtful.addAll(CopiedValues.of(factory));
         List<String> packages = ownPackages(factory, startup);
         for (ConfigurationPropertiesBean bean : PropertiesBeans.of(context)) {
             if (!refresher.rebinds(bean)) {

@@ -16,15 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
 
 /** Properties beans of unusual shapes end a refresh as a new start would make them. */
 class RebindingTest extends ReportingTests {
@@ -58,6 +61,13 @@ class RebindingTest extends ReportingTests {
         private Route spare;
         private Retry retry = new Retry(3, List.of());
         private int limit;
+        private final List<String> open = new ArrayList<>();
+        private final Set<String> tags = new TreeSet<>();
+        private Integer burst;
+        private long timeout = 5_000;
+        private String zones;
+        private List<String> parsedZones = List.of();
+        private String directory = "data";
         private int inits;
 
         Pay(int ceiling) {
@@ -67,6 +77,11 @@ class RebindingTest extends ReportingTests {
         @PostConstruct
         void init() {
             inits++;
+            directory = "/srv/" + directory;
+            if (main.cost == 1) {
+                main.cost = 10 + limit;
+            }
+            open.add("/health");
             if (limit > ceiling) {
                 throw new IllegalArgumentException("the limit is too high");
             }
@@ -77,6 +92,53 @@ class RebindingTest extends ReportingTests {
 
         Map<String, String> getKeys() {
             return keys;
+        }
+
+        List<String> getOpen() {
+            return open;
+        }
+
+        Set<String> getTags() {
+            return tags;
+        }
+
+        void setTags(Set<String> more) {
+            tags.addAll(more);
+        }
+
+        int getBurst() {
+            return burst == null ? limit : burst;
+        }
+
+        void setBurst(int burst) {
+            this.burst = burst;
+        }
+
+        long getTimeout() {
+            return timeout;
+        }
+
+        void setTimeout(long seconds) {
+            timeout = seconds * 1_000;
+        }
+
+        void setDirectory(String directory) {
+            this.directory = directory;
+        }
+
+        void setZones(String zones) {
+            this.zones = zones;
+            if (zones != null) {
+                parsedZones = List.of(zones.split(","));
+            }
+        }
+
+        int getFormerLimit() {
+            return limit;
+        }
+
+        void setFormerLimit(int limit) {
+            this.limit = limit;
         }
 
         Route getMain() {
@@ -134,14 +196,37 @@ class RebindingTest extends ReportingTests {
 
     @ConfigurationProperties("blind")
     static class WithoutGetter {
-        private String value;
+        private String other;
 
         void setValue(String value) {
-            this.value = value;
+            other = value;
         }
     }
 
-    @EnableConfigurationProperties(WithoutGetter.class)
+    @ConfigurationProperties("range")
+    static class Range {
+        private int max = 100;
+        private int min;
+
+        int getMax() {
+            return max;
+        }
+
+        void setMax(int max) {
+            Assert.isTrue(max >= min, "max is below min");
+            this.max = max;
+        }
+
+        int getMin() {
+            return min;
+        }
+
+        void setMin(int min) {
+            this.min = min;
+        }
+    }
+
+    @EnableConfigurationProperties({WithoutGetter.class, Range.class})
     static class Beans {
         @Bean
         @ConfigurationProperties("pay")
@@ -150,6 +235,11 @@ class RebindingTest extends ReportingTests {
             pay.setHost("coded");
             pay.getKeys().put("coded", "0");
             return pay;
+        }
+
+        @Bean
+        InitializingBean customizer(Pay pay) {
+            return () -> pay.getKeys().put("builtin", "0");
         }
 
         @Bean
@@ -192,7 +282,9 @@ class RebindingTest extends ReportingTests {
                 "{pay: {host: a, keys: {coded: 1, x: 1, y: 1}, blocked: [a, b], spare: {cost: 2, hops: [a]}}, free.a: 1}",
                 "{pay: {host: b, keys: {y: 1, x: 1}, main: {cost: 3, hops: [a, b]}, spare.cost: 4}, free.coded: 2}",
                 "pay: {url: given, keys.X: 1, blocked: [], retry: {times: 1, 'on': [a]}, main.hops: [c]}",
-                "pay: {retry.times: 2, spare.hops: [b]}",
+                "pay: {retry.times: 2, spare.hops: [b], burst: 9, timeout: 2, tags: [a, b], open: [/a]}",
+                "pay: {former-limit: 2, tags: [a], zones: 'a,b'}",
+                "pay: {limit: 2, directory: b}",
                 "other: 1");
         try (var running = start(Beans.class, "shapes.yaml", contents.get(0))) {
             Map<String, String> kept = running.getBean(Pay.class).getKeys();
@@ -207,7 +299,7 @@ class RebindingTest extends ReportingTests {
                             .usingRecursiveComparison()
                             .ignoringFields("inits")
                             .isEqualTo(expected);
-                    assertThat(kept).as(content).containsExactlyEntriesOf(expected.getKeys());
+                    assertThat(kept).as(content).isEqualTo(expected.getKeys());
                     assertThat(running.getBean("free")).as(content).isEqualTo(fresh.getBean("free"));
                 }
             }
@@ -257,7 +349,7 @@ class RebindingTest extends ReportingTests {
             publish("blind.yaml", "a: 2", "blind.value");
             publish("blind.yaml", "blind.value: b");
 
-            assertThat(context.getBean(WithoutGetter.class).value).isEqualTo("b");
+            assertThat(context.getBean(WithoutGetter.class).other).isEqualTo("b");
         }
     }
 
@@ -273,6 +365,17 @@ class RebindingTest extends ReportingTests {
             try (var connection = pool.getConnection()) {
                 assertThat(connection.getMetaData().getURL()).isEqualTo("jdbc:h2:mem:a");
             }
+        }
+    }
+
+    @Test
+    void valuesThatOnlyANewInstanceTakesNeedARestart() {
+        try (var context = start(Beans.class, "range.yaml", "range: {min: 50, max: 60}")) {
+            publish("range.yaml", "range: {min: 1, max: 5}", "range.max", "range.min");
+            assertThat(context.getBean(Range.class).getMin()).isEqualTo(50);
+
+            publishRejected("range.yaml", "range.max: -1");
+            publish("range.yaml", "range: {min: 1, max: 55}");
         }
     }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.spring.RosterAutoConfiguration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Name;
@@ -28,6 +30,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -210,6 +213,8 @@ class RestartNeedsTest extends ReportingTests {
         String changed = "library: {interval: 2, unknown: 2}\ncopied: {once: 2, again: 2}\nspring.cloud.x: 2";
         operator.configs().publish(name, "a: 1");
         try (var context = application(Application.class, Copiers.class).run("--spring.config.import=roster:" + name)) {
+            // Another class's read, as for a log line, refreshes no copy.
+            context.addApplicationListener(event -> context.getEnvironment().getProperty("copied.once"));
             publish(name, changed, "copied.once", "library.interval", "spring.cloud.x");
             assertThat(context.getBean(FixedBackOff.class).getInterval()).isEqualTo(2);
 
@@ -218,6 +223,61 @@ class RestartNeedsTest extends ReportingTests {
                     name,
                     changed + "\nshop.max-size: 2\nroster.config.refreshable: library, copied, spring.cloud.x, shop",
                     "shop.max-size");
+        }
+    }
+
+    @Configuration
+    @RefreshScope
+    static class Clients {
+        @Value("${client.url:}")
+        private String url;
+
+        @Bean
+        StringBuffer client() {
+            return new StringBuffer(url);
+        }
+    }
+
+    static class Greeter {
+        private final String banner;
+        private final IntSupplier limit;
+
+        Greeter(ImportsTest.Shop shop) {
+            banner = shop.getBanner();
+            limit = () -> shop.getLimit();
+        }
+
+        @Bean
+        Integer tagCount(ImportsTest.Shop shop) {
+            return count(shop);
+        }
+
+        @Bean
+        ApplicationListener<ApplicationReadyEvent> warmUp(Environment environment) {
+            return ready -> environment.getProperty("warm.up");
+        }
+
+        private static int count(ImportsTest.Shop shop) {
+            return shop.getTags().size();
+        }
+    }
+
+    @Test
+    void aValueThatASingletonHasCopiedFromARefreshedBeanNeedsARestart() {
+        String name = "copies.yaml";
+        operator.configs().publish(name, "shop.banner: a");
+        try (var context = application(Application.class, Clients.class, Greeter.class)
+                .run("--spring.config.import=roster:" + name)) {
+            publish(
+                    name,
+                    "{shop: {banner: b, limit: 2, tags.a: b}, client.url: b, warm.up: b}",
+                    "client.url",
+                    "shop.banner",
+                    "shop.tags.a",
+                    "warm.up");
+
+            assertThat(context.getBean(Greeter.class).banner).isEqualTo("a");
+            assertThat(context.getBean(Greeter.class).limit.getAsInt()).isEqualTo(2);
         }
     }
 
