@@ -187,6 +187,21 @@ final class ConfigWatcher implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts no further refresh, and waits for a running one. Without its imports and beans, that one would fail, and a
+     * rollout would blame the content. Any thread.
+     */
+    void finish() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(factory.properties().timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("the application stops although a refresh is still running");
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Override
     public void close() {
         thread.shutdownNow();

@@ -130,6 +130,9 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         context.addApplicationListener(event -> {
             if (event instanceof ContextClosedEvent closed
                     && closed.getApplicationContext().equals(context)) {
+                context.getBeansOfType(ConfigWatcher.class, false, false)
+                        .values()
+                        .forEach(ConfigWatcher::finish);
                 close(id);
             } else if (event instanceof AvailabilityChangeEvent<?> change
                     && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {

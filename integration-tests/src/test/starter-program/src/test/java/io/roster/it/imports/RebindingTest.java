@@ -18,6 +18,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.Assert;
@@ -376,6 +378,28 @@ class RebindingTest extends ReportingTests {
 
             publishRejected("range.yaml", "range.max: -1");
             publish("range.yaml", "range: {min: 1, max: 55}");
+        }
+    }
+
+    @Test
+    void aShutdownWaitsForARunningRefresh() throws Exception {
+        try (var context = start(Beans.class, "stop.yaml", "pay.host: a")) {
+            Thread closing = new Thread(context::close);
+            FutureTask<Map<?, ?>> duringShutdown = new FutureTask<>(() -> {
+                closing.start();
+                closing.join(500);
+                return listener("stop.yaml");
+            });
+            context.addApplicationListener(event -> {
+                if (event instanceof EnvironmentChangeEvent) {
+                    duringShutdown.run();
+                }
+            });
+
+            operator.configs().publish("stop.yaml", "pay.host: b");
+
+            assertThat(duringShutdown.get(1, TimeUnit.MINUTES)).isNotEmpty();
+            closing.join();
         }
     }
 
