@@ -44,7 +44,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ClusterFaultSuiteIT {
 
     /** These need no other program and no privilege, and their checks assert no latency. */
-    private static final Set<ClusterFault> IN_THE_GATE =
+    private static final Set<ClusterFault> BASIC =
             EnumSet.of(ClusterFault.KILL, ClusterFault.PARTITION, ClusterFault.ONE_WAY);
 
     /** Not every machine allows these, so their test may be skipped. */
@@ -56,10 +56,9 @@ class ClusterFaultSuiteIT {
     /** In a test of the test, the servers are not disturbed. */
     private static final Random NOT_USED = new Random(0);
 
-    @Tag("gate")
     @Test
     void allPromisesHold() throws Exception {
-        inject(IN_THE_GATE);
+        inject(BASIC);
     }
 
     @Test
@@ -70,7 +69,7 @@ class ClusterFaultSuiteIT {
     @Test
     void theOtherFaultsBreakNoPromise() throws Exception {
         Set<ClusterFault> others = EnumSet.allOf(ClusterFault.class);
-        others.removeAll(IN_THE_GATE);
+        others.removeAll(BASIC);
         others.removeAll(OF_THE_MACHINE);
         inject(others);
     }

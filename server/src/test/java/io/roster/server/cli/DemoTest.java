@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roster demo}: what its shop shows, and how its process starts and ends. */
 @Tag("commands")
-@Tag("gate")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DemoTest {
 

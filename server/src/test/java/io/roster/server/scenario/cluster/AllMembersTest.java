@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 
 /** One member's response covers all members, and names those that are silent. */
 @Tag("cluster")
-@Tag("gate")
 class AllMembersTest extends Sites {
 
     private static final String SUBSCRIBERS = "ns/service/subscribers?serviceName=orders";

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
  * except for times and the ports of clients. With {@code -Droster.docs.write=true} the page gets the present outputs.
  */
 @Tag("commands")
-@Tag("gate")
 class PrintedOutputTest extends Sites {
 
     private static final String PROMPT = "$ ";

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /** The first phase of a migration, which never writes to the source. */
 @Tag("migration")
-@Tag("gate")
 class MoveReadOnlyTest extends Sites {
 
     @Test

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A migration neither reveals nor breaks a sealed value. */
 @Tag("migration")
-@Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveSecretsTest extends Sites {
     private static final String PLAIN = "password=hunter2";

@@ -67,7 +67,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mirror between two servers, over each API that a source can have. */
 @Tag("migration")
-@Tag("gate")
 class MoveTest extends Sites {
     @Test
     void bothSidesListTheInstancesOfTheOtherOneAsCopiesUntilTheMoveIsFinished() throws IOException {

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files in {@code configs} are a cache of the Raft log. */
 @Tag("cluster")
-@Tag("gate")
 class DamagedContentsTest extends Sites {
 
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

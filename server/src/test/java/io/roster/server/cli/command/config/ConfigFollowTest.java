@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands about configurations that need a process of their own. */
 @Tag("commands")
-@Tag("gate")
 class ConfigFollowTest {
 
     private final List<Process> processes = new ArrayList<>();

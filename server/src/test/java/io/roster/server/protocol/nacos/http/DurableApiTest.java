@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Durable data over the HTTP APIs: what each version accepts survives a restart. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("cluster")
-@Tag("gate")
 class DurableApiTest {
 
     private static final String INSTANCE = "?serviceName=db&ip=10.0.0.1&port=3306&ephemeral=false";

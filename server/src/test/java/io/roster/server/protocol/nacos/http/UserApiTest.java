@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, roles and permissions that operators manage with the calls of Nacos. They are durable data. */
 @Tag("security")
-@Tag("gate")
 class UserApiTest {
 
     @TempDir

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A real log whose files are damaged in every possible place. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("cluster")
-@Tag("gate")
 class LogFilesTest {
 
     @TempDir

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see when a copy of the durable log does not work. */
 @Tag("cluster")
-@Tag("gate")
 class LogHealthTest {
 
     @Test

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with different durable logs do not mix their data. */
 @Tag("cluster")
-@Tag("gate")
 class LogIdentityTest {
 
     @TempDir
