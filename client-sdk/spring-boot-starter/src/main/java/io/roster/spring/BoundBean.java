@@ -44,6 +44,7 @@ final class BoundBean {
     private volatile Set<ConfigurationPropertyName> leftovers = Set.of();
     private volatile @Nullable Thread checking;
     private volatile boolean isInUse;
+    private volatile boolean wasRebound;
     private volatile boolean hasRefused;
     private volatile boolean isCopyValid;
 
@@ -53,7 +54,7 @@ final class BoundBean {
         this.initDefaults = initDefaults;
     }
 
-    /** The properties that still have the value of a removed key. */
+    /** The properties that may still have the value of an earlier version. */
     Set<ConfigurationPropertyName> leftovers() {
         return leftovers;
     }
@@ -109,8 +110,12 @@ final class BoundBean {
         });
     }
 
+    /** Also empty if a getter on the way fails, which must not fail a startup. */
     Optional<BeanProperty> property(ConfigurationPropertyName name) {
-        return BeanProperty.find(instance, name, prefix.getNumberOfElements());
+        List<BeanProperty> found = new ArrayList<>();
+        tryTo(() ->
+                BeanProperty.find(instance, name, prefix.getNumberOfElements()).ifPresent(found::add));
+        return found.stream().findFirst();
     }
 
     /** False for a property of a nested object that the running binding has just created. */
@@ -181,6 +186,7 @@ final class BoundBean {
             updateFirstContainers();
             removed.retainAll(properties.keySet());
             leftovers = removed;
+            wasRebound = true;
         }
         hasRefused = false;
         isInUse = true;
@@ -195,6 +201,10 @@ final class BoundBean {
         boolean isSealed = instance instanceof AutoCloseable
                 && (cause instanceof UnsupportedOperationException || cause instanceof IllegalStateException);
         hasRefused = isInUse && (isSealed || isCopyValid);
+        if (hasRefused && wasRebound) {
+            // It keeps the values of a later version, even if the refused ones are those of the start.
+            leftovers = Set.copyOf(properties.keySet());
+        }
         return hasRefused;
     }
 

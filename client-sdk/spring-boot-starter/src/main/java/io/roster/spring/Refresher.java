@@ -24,6 +24,6 @@ interface Refresher {
     /** Whether a refresh gives this singleton the new values. */
     boolean rebinds(ConfigurationPropertiesBean bean);
 
-    /** The removed keys whose values a bean still has, because its default cannot be read or set. */
+    /** The keys for which a bean has an earlier version's value, because it could not be given the new one. */
     Set<ConfigurationPropertyName> leftovers();
 }

@@ -372,7 +372,8 @@ class RebindingTest extends ReportingTests {
 
     @Test
     void valuesThatOnlyANewInstanceTakesNeedARestart() {
-        try (var context = start(Beans.class, "range.yaml", "range: {min: 50, max: 60}")) {
+        try (var context = start(Beans.class, "range.yaml", "range: {min: 1, max: 5}")) {
+            publish("range.yaml", "range: {min: 50, max: 60}");
             publish("range.yaml", "range: {min: 1, max: 5}", "range.max", "range.min");
             assertThat(context.getBean(Range.class).getMin()).isEqualTo(50);
 
