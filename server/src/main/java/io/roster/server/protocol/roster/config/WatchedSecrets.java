@@ -65,14 +65,15 @@ final class WatchedSecrets {
                 || delivery.secretGrants(caller).isEmpty()) {
             return report;
         }
+        if (!report.error().isEmpty()) {
+            return Delivery.reported(report.revision(), "the reason is withheld, because it may quote a secret");
+        }
         String withheld = "(withheld)";
-        return report.error().isEmpty()
-                ? Delivery.accepted(
-                        report.revision(),
-                        report.restartProperties().isEmpty() ? List.of() : List.of(withheld),
-                        report.isRestartInherited(),
-                        report.overridden().isEmpty() ? Map.of() : Map.of(withheld, withheld))
-                : Delivery.reported(report.revision(), "the reason is withheld, because it may quote a secret");
+        return Delivery.accepted(
+                report.revision(),
+                report.restartProperties().isEmpty() ? List.of() : List.of(withheld),
+                report.isRestartInherited(),
+                report.overridden().isEmpty() ? Map.of() : Map.of(withheld, withheld));
     }
 
     /** Returns the event for the caller. */
