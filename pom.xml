@@ -788,6 +788,8 @@ SPDX-License-Identifier: Apache-2.0
       <id>checks</id>
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
+        <!-- A regular expression for the file names of the tests that Error Prone checks. -->
+        <checked.tests>.*</checked.tests>
       </properties>
       <build>
         <pluginManagement>
@@ -798,7 +800,7 @@ SPDX-License-Identifier: Apache-2.0
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.roster -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*|.*/src/test/java/(?!.*/(${checked.tests})$).* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.roster -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
                 </compilerArgs>
                 <proc>full</proc>
                 <annotationProcessorPaths>
