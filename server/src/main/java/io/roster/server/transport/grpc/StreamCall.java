@@ -113,7 +113,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     }
 
     /** Whether {@link #onEnd} was called. */
-    protected final boolean hasEnded() {
+    public final boolean hasEnded() {
         return hasEnded;
     }
 

@@ -4,7 +4,6 @@ package io.roster.server.protocol.roster.registry;
 
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
@@ -20,18 +19,15 @@ import io.roster.server.security.principal.Caller;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.StreamCall;
-import java.util.ArrayDeque;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Connect call. Each message of the client gets one reply, and a refused message does not end the stream. After the
- * handshake the {@link ConnectSession} handles the messages.
+ * One Connect call. Each message of the client gets one reply, and a refused message does not end the stream. The
+ * {@link SessionOpener} runs the handshake, and then the {@link ConnectSession} handles the messages. Only the stream's
+ * loop changes the fields, except for {@link #isAskedToLeave}.
  */
 public final class ConnectStream extends StreamCall<InboundMessage> implements OpenStreams.OpenStream, ClientStream {
 
@@ -39,50 +35,35 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     private static final long MOVED_MS = 1_000;
 
+    /** What the client was last told about this member's quorum. */
+    private enum Quorum {
+        NOT_FOLLOWED,
+        PRESENT,
+        LOST
+    }
+
     private final ConnectParts parts;
     private final Caller caller;
+    private final ReplyWriter replies;
+    private final SessionOpener opener;
 
     /** The ID that the client has reported in its hello; else empty. */
     private String process = "";
 
-    private final ReplyWriter replies;
+    private volatile Quorum toldQuorum = Quorum.NOT_FOLLOWED;
+
+    // The four ways in which a stream begins to end. They can occur in any combination.
     private final AtomicBoolean isAskedToLeave = new AtomicBoolean();
-    private @Nullable ConnectionBasedClient client;
-    private @Nullable ConnectSession session;
-
-    /**
-     * The handshake of a client that has returned, until its earlier stream has ended, or of one that comes from another server,
-     * until this one knows what the client may have seen there.
-     */
-    private @Nullable Handshake pendingHandshake;
-
-    /** Whether the client comes from another server, and has not subscribed here yet. */
-    private boolean mayHaveNewerLists;
-
-    /**
-     * Messages that wait for {@link #pendingHandshake} or {@link #catchUpAgain}, or null if there are none. The flow
-     * control of the stream limits their number.
-     */
-    private @Nullable Queue<InboundMessage> early;
-
-    /** Continues the handshake of a stream that has taken over this one's client; runs when this stream has ended. */
-    private @Nullable Runnable successor;
-
-    private boolean isLeaving;
-
-    /** Whether another server has taken the client over. */
-    private volatile boolean isMoving;
-
+    private volatile boolean hasMovedToAnotherServer;
+    private boolean isServerStopping;
     private boolean isHalfClosed;
-
-    /** What the client was told about the quorum; null if it does not follow that. */
-    private volatile @Nullable Boolean toldQuorum;
 
     ConnectStream(ConnectParts parts, ServerCall<?, Object> call) {
         super(call, parts.fanouts().here(), parts.limits());
         this.parts = parts;
         this.caller = CallerAttributes.of(parts.access(), call.getAttributes());
         this.replies = new ReplyWriter(loop(), out(), this::endIfDone);
+        this.opener = new SessionOpener(parts, caller, this, fanout(), out(), replies);
     }
 
     @Override
@@ -92,17 +73,13 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     protected @Nullable PrincipalUsage usage() {
+        ConnectionBasedClient client = opener.client();
         return client == null ? null : client.usage();
     }
 
     @Override
     protected void handle(InboundMessage message) {
-        if (mayHaveNewerLists && message.bodyCase() == ClientMessage.BodyCase.SUBSCRIBE) {
-            catchUpAgain();
-        }
-        if (pendingHandshake != null || early != null) {
-            early = early == null ? new ArrayDeque<>() : early;
-            early.add(message);
+        if (opener.defer(message)) {
             return;
         }
         reply(message);
@@ -112,18 +89,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         out().handled();
     }
 
-    /** A client follows its former server until it has the welcome, so it may have seen changes after the handshake. */
-    private void catchUpAgain() {
-        mayHaveNewerLists = false;
-        CompletableFuture<Boolean> catchUp = parts.members().catchUp();
-        if (!catchUp.isDone()) {
-            early = new ArrayDeque<>();
-            replies.expect();
-            var unused = catchUp.thenRun(() -> loop().execute(this::replyToEarlyMessages));
-        }
-    }
-
-    private void reply(InboundMessage inbound) {
+    void reply(InboundMessage inbound) {
         if (inbound instanceof InboundMessage.Malformed unreadable) {
             replies.refuse(unreadable.requestId(), unreadable.refusal());
             return;
@@ -139,113 +105,26 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     }
 
     private void dispatch(InboundMessage inbound) {
-        if (isLeaving) {
+        if (isServerStopping) {
             throw RegistryException.unavailable("the server is stopping; connect again");
         }
+        ConnectSession session = opener.session();
         if (inbound instanceof InboundMessage.Decoded decoded
                 && decoded.message().hasHello()) {
-            if (client != null) {
+            if (opener.client() != null) {
                 throw RegistryException.precondition("a second hello (expected: one, as the first message)")
                         .within("hello");
             }
             Handshake handshake = Handshake.read(parts, caller, decoded.message());
             process = Text.shown(decoded.message().getHello().getProcess());
-            toldQuorum = decoded.message().getHello().getFollowsQuorum() ? Boolean.TRUE : null;
-            shakeHands(handshake);
+            toldQuorum = decoded.message().getHello().getFollowsQuorum() ? Quorum.PRESENT : Quorum.NOT_FOLLOWED;
+            opener.start(handshake);
         } else if (session == null) {
             throw RegistryException.precondition(
                     inbound.bodyCase() + " before hello (expected: hello as the first message)");
         } else {
             session.handle(inbound);
         }
-    }
-
-    private void shakeHands(Handshake handshake) {
-        client = handshake.resume(this, () -> loop().execute(this::adoptRegistrations));
-        if (client != null) {
-            pendingHandshake = handshake;
-            replies.expect();
-            return;
-        }
-        CompletableFuture<Boolean> catchUp = handshake.catchUp();
-        if (catchUp.isDone() && !handshake.hasSession()) {
-            create(handshake);
-        } else {
-            pendingHandshake = handshake;
-            replies.expect();
-            var unused = catchUp.thenAccept(isComplete -> loop().execute(() -> adopt(isComplete)));
-        }
-    }
-
-    /**
-     * This server does not have the client, and it has asked the other servers of the cluster for everything new.
-     *
-     * @param isComplete whether all have answered
-     */
-    private void adopt(boolean isComplete) {
-        if (pendingHandshake != null && !hasEnded()) {
-            if (!isComplete) {
-                pendingHandshake.mayBeOlder();
-            }
-            client = pendingHandshake.adopt(this);
-        }
-        adoptRegistrations();
-    }
-
-    /** The client's earlier stream has ended, so none of its messages can take effect after those of this stream. */
-    private void adoptRegistrations() {
-        if (pendingHandshake != null && client != null) {
-            pendingHandshake.adoptRegistrations(client, () -> loop().run(this::finishPendingHandshake));
-        } else {
-            finishPendingHandshake();
-        }
-    }
-
-    private void create(Handshake handshake) {
-        Handshake.NewClient created;
-        try {
-            created = handshake.create(this);
-        } catch (RegistryException refusal) {
-            parts.access().rejected().onResult(caller, null, refusal);
-            throw refusal;
-        }
-        parts.access().rejected().onAccepted(caller, null);
-        client = created.client();
-        session = handshake.welcome(created, fanout(), out(), replies);
-        mayHaveNewerLists = handshake.promisesCurrentLists();
-    }
-
-    private void finishPendingHandshake() {
-        Handshake handshake = pendingHandshake;
-        pendingHandshake = null;
-        if (successor != null) {
-            successor.run();
-        }
-        if (handshake == null || hasEnded()) {
-            return;
-        }
-        if (client != null) {
-            parts.access().rejected().onAccepted(caller, null);
-            session = handshake.welcomeBack(client, fanout(), out(), replies);
-            mayHaveNewerLists = handshake.promisesCurrentLists();
-        } else {
-            try {
-                create(handshake);
-            } catch (RegistryException refusal) {
-                replies.refuse(handshake.requestId(), refusal);
-            }
-        }
-        replyToEarlyMessages();
-    }
-
-    private void replyToEarlyMessages() {
-        Queue<InboundMessage> waiting = early == null ? new ArrayDeque<>(0) : early;
-        early = null;
-        for (InboundMessage next = waiting.poll(); next != null && !out().isClosed(); next = waiting.poll()) {
-            reply(next);
-            out().handled();
-        }
-        replies.complete(() -> {});
     }
 
     @Override
@@ -256,19 +135,15 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
                             "this client has connected again on another stream, which replaces this one"),
                     CloseReason.LOST,
                     "its client has connected again on another stream");
-            if (pendingHandshake != null) {
-                successor = then;
-            } else {
-                then.run();
-            }
+            opener.afterHandshake(then);
         });
     }
 
     @Override
     public void endSoon() {
         onLoop(() -> {
-            if (!isMoving) {
-                isMoving = true;
+            if (!hasMovedToAnotherServer) {
+                hasMovedToAnotherServer = true;
                 // The client may not have the answer of the other server yet.
                 loop().after(
                                 MOVED_MS,
@@ -282,6 +157,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     @Override
     protected void onWritable() {
+        ConnectSession session = opener.session();
         if (session != null) {
             session.onWritable();
         }
@@ -296,8 +172,8 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     @Override
     public void goAway(GoAway reason) {
         onLoop(() -> {
-            if (!isLeaving && !out().isClosed()) {
-                isLeaving = true;
+            if (isServing()) {
+                isServerStopping = true;
                 out().send(ServerMessage.newBuilder().setGoAway(reason).build());
                 endIfDone();
             }
@@ -315,7 +191,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             return false;
         }
         onLoop(() -> {
-            if (!isLeaving && !out().isClosed()) {
+            if (isServing()) {
                 out().send(ServerMessage.newBuilder().setGoAway(reason).build());
             }
         });
@@ -325,13 +201,13 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     /** Only a client that follows the quorum is known to change servers by itself. */
     @Override
     public boolean isSeekingServer() {
-        return isAskedToLeave.get() && toldQuorum != null && !isMoving;
+        return isAskedToLeave.get() && toldQuorum != Quorum.NOT_FOLLOWED && !hasMovedToAnotherServer;
     }
 
     @Override
     public void announce() {
         onLoop(() -> {
-            if (session != null && !isLeaving && !out().isClosed()) {
+            if (opener.session() != null && isServing()) {
                 out().send(ServerMessage.newBuilder()
                         .setServers(
                                 Servers.newBuilder().addAllServers(ServerAddresses.of(parts.members(), out().port())))
@@ -343,8 +219,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     @Override
     public void onQuorum(boolean hasQuorum) {
         onLoop(() -> {
-            if (toldQuorum != null && toldQuorum != hasQuorum && session != null && !isLeaving && !out().isClosed()) {
-                toldQuorum = hasQuorum;
+            Quorum now = hasQuorum ? Quorum.PRESENT : Quorum.LOST;
+            if (toldQuorum != Quorum.NOT_FOLLOWED && toldQuorum != now && opener.session() != null && isServing()) {
+                toldQuorum = now;
                 out().send(ServerMessage.newBuilder()
                         .setServers(Servers.newBuilder().setHasQuorum(hasQuorum))
                         .build());
@@ -355,10 +232,15 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     @Override
     public void reauthorize() {
         whileOpen(() -> {
+            ConnectSession session = opener.session();
             if (session != null) {
                 session.reauthorize();
             }
         });
+    }
+
+    private boolean isServing() {
+        return !isServerStopping && !out().isClosed();
     }
 
     /** Ends a stream that the client or the server has closed, once every request has its answer. */
@@ -366,7 +248,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         if (replies.outstanding() > 0) {
             return;
         }
-        if (isLeaving) {
+        if (isServerStopping) {
             close(
                     Status.UNAVAILABLE.withDescription("the server is stopping; connect again"),
                     CloseReason.GRACEFUL,
@@ -379,14 +261,16 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     @Override
     protected void onEnd(CloseReason reason, String message) {
         parts.streams().removeSession(this, peer().address());
-        early = null;
+        opener.onEnd();
+        ConnectionBasedClient client = opener.client();
         boolean hasLeft = isHalfClosed || reason == CloseReason.GRACEFUL;
+        ConnectSession session = opener.session();
         if (session != null) {
             session.end(hasLeft ? CloseReason.GRACEFUL : reason);
         }
         parts.endings().onEnd(process, ending(hasLeft));
         // A client that has found another member closes this stream in order, but that member may be unreachable.
-        boolean mayHaveMoved = (Objects.equals(toldQuorum, false) || isAskedToLeave.get())
+        boolean mayHaveMoved = (toldQuorum == Quorum.LOST || isAskedToLeave.get())
                 && parts.clients().reconnects().isInMinority();
         if (client != null && hasLeft && !mayHaveMoved) {
             parts.clients().onStreamClosed(client, this, message);
@@ -396,7 +280,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     }
 
     private ListenerSession.End ending(boolean hasLeft) {
-        if (isLeaving) {
+        if (isServerStopping) {
             return ListenerSession.End.BY_SERVER;
         }
         return hasLeft ? ListenerSession.End.ORDERLY : ListenerSession.End.BROKEN;
