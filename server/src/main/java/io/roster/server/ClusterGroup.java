@@ -8,10 +8,8 @@ import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cluster.Cluster;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.KnownMembers;
-import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.member.MemberSource;
-import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.MemberWatcher;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.replication.Majority;
@@ -32,7 +30,6 @@ import io.roster.server.cluster.rpc.MemberCalls;
 import io.roster.server.cluster.rpc.MemberChanges;
 import io.roster.server.cluster.rpc.OperatorQuestions;
 import io.roster.server.cluster.rpc.SharedChecks;
-import io.roster.server.cluster.rpc.SharedFailures;
 import io.roster.server.cluster.rpc.SharedLog;
 import io.roster.server.cluster.rpc.SubscriberReports;
 import io.roster.server.config.ConfigStore;
@@ -56,10 +53,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the parts that connect a server with its cluster, and starts and stops them. Each server owns what its
@@ -71,25 +65,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterGroup implements ServerGroup, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(ClusterGroup.class);
-
-    /** A server that cannot copy the registrations of the other members within this time starts without them. */
-    private static final long JOIN_TIMEOUT_MS = 60_000;
-
-    /** The others reject a new server until their files have it. Kubernetes needs up to 90 s to update a mounted file. */
-    private static final long FILE_JOIN_TIMEOUT_MS = 300_000;
-
-    /** How long the startup waits for a quorum, so that the first reads of a healthy member are not marked as stale. */
-    private static final long FIRST_READ_TIMEOUT_MS = 1_000;
-
-    private static final long BALANCE_MS = 1_000;
-    private static final long REMOVED_CHECK_MS = 200;
-    private static final long LEFT_CHECK_MS = 20;
-
     private final ServerBase base;
     private final ServerConfig config;
     private final ClusterConfig own;
-    private final boolean hasMembersFile;
     private final ClusterPort port;
     private final MemberCalls calls;
     private final MemberWatcher watcher;
@@ -101,12 +79,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final ConfigClients configClients;
     private final FeedService service;
     private final Cluster cluster;
-    private final SharedFailures failures;
-    private final Dismissal dismissal;
-    private volatile boolean isLeaving;
-
-    /** Whether this server has the persistent instances, and knows which of them fail their checks. */
-    private volatile boolean hasFailures;
+    private final MemberLifecycle lifecycle;
 
     private ClusterGroup(ServerBase base, MemberSource source) throws IOException {
         this.base = base;
@@ -118,12 +91,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
 
         this.own = config.cluster().of(members.self());
-        this.hasMembersFile = source.isFile();
         KnownMembers known = new KnownMembers(
                 members,
                 source.isDelayed(),
                 () -> durable == null ? StoredMembers.getDefaultInstance() : durable.members(),
-                () -> durable != null && durable.hasLog());
+                () -> durable != null && durable.log().exists());
         this.port = new ClusterPort(members.self(), base.loops(), tls, tls == null ? proofs(base, known) : null);
         this.calls = new MemberCalls(port::connect);
         this.logMembers = new LogMembers(known, calls, durable, node.clients().reconnects());
@@ -137,7 +109,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 tls == null ? AccessControl.off() : base.access(),
                 base.access()::usersDigest,
                 base.streams()::count,
-                () -> durable != null && durable.isOpen(),
+                () -> durable != null && durable.log().isOpen(),
                 logMembers::onRefused,
                 base.access()::auditJoin);
         this.saved = new SavedCopies(
@@ -163,8 +135,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 node.registry(),
                 base.workers());
         this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
-        this.failures = new SharedFailures(questions, node.registry(), node.activeChecks(), () -> hasFailures);
-        this.dismissal = new Dismissal(cluster, membership, durable);
+        this.lifecycle = new MemberLifecycle(
+                base, cluster, port, membership, agreement, logMembers, sharedLog, questions, source.isFile());
         Majority.warnIfEven(members.size());
     }
 
@@ -251,52 +223,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     @Override
     public void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {
-        // It may wait long for the other servers.
-        acceptHealthChecks.run();
-        if (durable != null) {
-            sharedLog.find(durable).join();
-            // Slow members have answered by now.
-            port.checkReleases(logMembers.size());
-            durable.awaitRestored();
-        }
-        // A server that was removed and returns has an old Raft log, and no leader until the others accept it.
-        boolean mayHaveOldLog = hasMembersFile && durable != null && durable.hasLog() && durable.mayLag();
-        awaitCopies();
-        if (cluster.isRemoved()) {
-            log.warn("{}", cluster.problem());
-            while (cluster.isRemoved()) {
-                Threads.sleep(REMOVED_CHECK_MS, "waiting to be added to the cluster");
-            }
-            awaitCopies();
-        }
-        membership.beginClock().join();
-        boolean hasData = hasData();
-        failures.fetch().join();
-        hasFailures = hasData;
-        if (mayHaveOldLog && !sharedLog.awaitCommitted(JOIN_TIMEOUT_MS)) {
-            log.warn("the durable data may be stale: this server is still behind the Raft leader");
-        }
-        if (config.cluster().isAcknowledgedByAll() && !sharedLog.awaitAcknowledgedChanges()) {
-            log.warn("this server may return older configurations for a moment: other members do not respond");
-        }
-        try {
-            Threads.await(sharedLog.readIndex().whenCurrent(), FIRST_READ_TIMEOUT_MS, "asking for a quorum");
-        } catch (IOException unconfirmed) {
-            log.debug("the first reads may be stale: {}", unconfirmed.getMessage());
-        }
-    }
-
-    private void awaitCopies() {
-        long timeoutMs = hasMembersFile ? FILE_JOIN_TIMEOUT_MS : JOIN_TIMEOUT_MS;
-        try {
-            Threads.await(
-                    agreement.whenConnecting().thenCompose(known -> membership.copiedFromAll()), timeoutMs, "copying");
-        } catch (IOException incomplete) {
-            log.warn(
-                    "the instance lists may be incomplete: other members did not send all their registrations"
-                            + " within {} ms",
-                    timeoutMs);
-        }
+        lifecycle.join(durable, acceptHealthChecks);
     }
 
     @Override
@@ -306,63 +233,17 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
 
     @Override
     public boolean isDismissing() {
-        return dismissal.isActive();
+        return lifecycle.isDismissing();
     }
 
     @Override
     public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
-        base.every(BALANCE_MS, () -> {
-            if (!hasFailures && hasData()) {
-                var unused =
-                        failures.fetchLate(base.node().activeChecks().isOn()).thenRun(() -> hasFailures = true);
-            } else if (!isLeaving) {
-                dismissal.onSecond(acceptAll, acceptHealthChecks);
-            }
-            if (dismissal.isActive()) {
-                protocols.forEach(Protocol::dismiss);
-            } else {
-                balanceClients(protocols);
-            }
-        });
-        membership.phase(MemberInfo.Phase.SERVING);
+        lifecycle.serve(protocols, acceptAll, acceptHealthChecks);
     }
 
     @Override
     public void leave(List<Protocol> protocols) {
-        isLeaving = true;
-        logMembers.onStopping();
-        membership.phase(MemberInfo.Phase.LEAVING);
-        try {
-            if (cluster.all().stream()
-                    .anyMatch(member -> member.state() != MemberView.State.SELF && member.isUsable())) {
-                sendAway(protocols);
-            }
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean hasData() {
-        DurableStore durable = base.durable();
-        return durable != null && durable.isOpen() && !durable.isUnused();
-    }
-
-    private void sendAway(List<Protocol> protocols) throws InterruptedException {
-        long graceMs = config.millis(Setting.LEAVE_GRACE);
-        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
-        long withinMs = Math.min(graceMs, base.streams().count());
-        for (Protocol protocol : protocols) {
-            protocol.sendAway(withinMs);
-        }
-        while (protocols.stream().anyMatch(Protocol::awaitsLeavingClients) && System.nanoTime() - endNs < 0) {
-            TimeUnit.MILLISECONDS.sleep(LEFT_CHECK_MS);
-        }
-    }
-
-    /** Sends the clients the addresses of new servers, and asks some clients to leave if other servers have fewer. */
-    private void balanceClients(List<Protocol> protocols) {
-        int leaving = membership.view().leavingClients();
-        protocols.forEach(each -> each.balance(leaving));
+        lifecycle.leave(protocols);
     }
 
     /** Ends all connections. The other members keep the registrations of this server's clients for a while. */

@@ -39,7 +39,7 @@ final class Dismissal {
     }
 
     void onSecond(Runnable acceptAll, Runnable acceptHealthChecks) {
-        copyingSeconds = durable != null && durable.isCopying() ? copyingSeconds + 1 : 0;
+        copyingSeconds = durable != null && durable.log().isCopying() ? copyingSeconds + 1 : 0;
         boolean isNeeded = cluster.isRemoved() || copyingSeconds > COPY_SECONDS;
         if (isNeeded == isActive) {
             return;

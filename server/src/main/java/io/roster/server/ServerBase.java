@@ -141,7 +141,7 @@ record ServerBase(
                 (directory, applier, isDamageAccepted) -> RatisLog.read(directory, applier, isDamageAccepted),
                 workers);
         if (config.cluster().members() != null) {
-            store.share();
+            store.log().share();
         }
         return store;
     }

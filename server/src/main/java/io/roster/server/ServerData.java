@@ -41,8 +41,8 @@ record ServerData(
             // Only now, so that the log is closed while the other members can still be called.
             base.resources().add(store);
             journal = ChangeJournal.open(store, config.dataDirectory());
-            store.startRestoring();
-            store.maintain(base.workers());
+            store.log().startRestoring();
+            store.log().maintain(base.workers());
         } else {
             store = DurableStore.inMemory(node.registry(), node.clients());
             journal = ChangeJournal.open(store, null);
@@ -62,12 +62,12 @@ record ServerData(
 
     /** Whether this server still has to copy the durable data from another member. */
     boolean isCopying() {
-        return durable != null && durable.isCopying();
+        return durable != null && durable.log().isCopying();
     }
 
     List<Problem> problems() {
         return Streams.concat(
-                        durable == null ? Stream.empty() : durable.problems(),
+                        durable == null ? Stream.empty() : durable.log().problems(),
                         Problem.Kind.REGISTRY_SNAPSHOT.because(saved.problem()),
                         Problem.Kind.AUDIT_LOG.because(audit.problem()))
                 .toList();

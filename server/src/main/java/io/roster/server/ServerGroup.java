@@ -57,7 +57,7 @@ interface ServerGroup {
     /** Waits until this server has its own data, and what the others have. */
     default void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {
         if (durable != null) {
-            durable.awaitRestored();
+            durable.log().awaitRestored();
         }
     }
 

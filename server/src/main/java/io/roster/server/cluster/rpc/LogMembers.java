@@ -160,14 +160,14 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
         if (call.hasStatus() && !call.getStatus().getBegins()) {
             return CompletableFuture.completedFuture(LogAnswer.newBuilder()
                     .setStatus(LogStatus.newBuilder()
-                            .setHasLog(durable != null && durable.hasLog())
-                            .setHadData(durable != null && durable.hasLostData())
+                            .setHasLog(durable != null && durable.log().exists())
+                            .setHadData(durable != null && durable.log().hasLostData())
                             .setVersion(FormatVersions.KNOWN.newest())
                             .setCommitted(-1))
                     .build());
         }
         if (durable != null) {
-            durable.openForOthers();
+            durable.log().openForOthers();
         }
         return CompletableFuture.failedFuture(new IllegalStateException("the Raft log of " + self() + " is not open"));
     }

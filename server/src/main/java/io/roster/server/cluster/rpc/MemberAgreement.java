@@ -155,7 +155,7 @@ public final class MemberAgreement implements AutoCloseable {
     DurableStore storeWithLog() {
         return durable != null
                         && (known.present().isInLog()
-                                || durable.hasLog()
+                                || durable.log().exists()
                                 || membership.view().isLogElsewhere())
                 ? durable
                 : null;
@@ -244,7 +244,7 @@ public final class MemberAgreement implements AutoCloseable {
         try {
             // Until there is data to protect, the lists alone decide, so all addresses may change at once.
             if (durable != null
-                    && (!durable.isUnused() || known.present().isInLog())
+                    && (!durable.log().isUnused() || known.present().isInLog())
                     && durable.view()
                             .leader()
                             .equals(known.present().members().self().name())) {

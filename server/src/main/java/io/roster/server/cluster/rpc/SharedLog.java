@@ -10,6 +10,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.raft.DurableStore;
+import io.roster.server.storage.raft.LocalLog;
 import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.SentenceException;
@@ -54,8 +55,10 @@ public final class SharedLog implements AutoCloseable {
         this.progress = progress;
         this.durable = durable;
         this.loop = loop;
-        this.readIndex =
-                durable == null ? null : new ClusterReadIndex(loop, () -> confirmCurrent(durable), durable::isOpening);
+        this.readIndex = durable == null
+                ? null
+                : new ClusterReadIndex(
+                        loop, () -> confirmCurrent(durable), () -> durable.log().state() == LocalLog.State.OPENING);
     }
 
     /** Starts to confirm that this member is current. Called before the cluster port opens. */
@@ -63,7 +66,7 @@ public final class SharedLog implements AutoCloseable {
         if (durable == null || readIndex == null) {
             return;
         }
-        durable.explainWith(() -> whyNotWritable(durable));
+        durable.log().explainWith(() -> whyNotWritable(durable));
         readIndex.start();
     }
 
@@ -73,9 +76,9 @@ public final class SharedLog implements AutoCloseable {
 
     /** A member without a log is current if a quorum has none either: then no change was ever acknowledged. */
     private CompletableFuture<Void> confirmCurrent(DurableStore store) {
-        if (store.isOpen()
-                || store.hasLog()
-                || store.isCopying()
+        if (store.log().isOpen()
+                || store.log().exists()
+                || store.log().isCopying()
                 || membership.view().isLogElsewhere()) {
             return store.confirmCurrent();
         }
@@ -101,7 +104,7 @@ public final class SharedLog implements AutoCloseable {
     private String whyNotWritable(DurableStore store) {
         String stale = whyStale();
         List<String> missing = membership.view().disconnected();
-        if (!stale.isEmpty() || store.isOpen() || missing.isEmpty()) {
+        if (!stale.isEmpty() || store.log().isOpen() || missing.isEmpty()) {
             return stale;
         }
         return "creating the Raft log needs all members of the cluster, but these are not connected: "
@@ -113,12 +116,12 @@ public final class SharedLog implements AutoCloseable {
      * example from a backup. Completes after their first answers.
      */
     public CompletableFuture<Void> find(DurableStore store) {
-        CompletableFuture<Void> asked = store.isOpen()
+        CompletableFuture<Void> asked = store.log().isOpen()
                 ? CompletableFuture.completedFuture(null)
                 : logMembers.statuses().thenAccept(others -> {
-                    store.onOthers(others, logMembers.size());
+                    store.log().onOthers(others, logMembers.size());
                     if (isFirstMeeting(store, others)) {
-                        store.openForOthers();
+                        store.log().openForOthers();
                     }
                 });
         return asked.whenComplete((done, failure) -> {
@@ -137,8 +140,8 @@ public final class SharedLog implements AutoCloseable {
                 .count();
         return !others.isEmpty()
                 && others.size() + 1 >= logMembers.size()
-                && !store.hasLostData()
-                && !store.hasFailed()
+                && !store.log().hasLostData()
+                && !store.log().hasFailed()
                 && serving > others.size()
                 && others.values().stream().noneMatch(LogStatus::getHadData);
     }

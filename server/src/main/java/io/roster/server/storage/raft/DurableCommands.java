@@ -300,7 +300,7 @@ public final class DurableCommands {
      * has the current ones.
      */
     public <T extends @Nullable Object> void restore(DurableCommand<T> command, Ack<T> ack) {
-        if (store.isShared() && command instanceof SetOverride) {
+        if (store.log().isShared() && command instanceof SetOverride) {
             ack.done(Outcome.applied(0, null));
         } else {
             Futures.acknowledge(store.submit(command, 0), ack);
@@ -309,7 +309,7 @@ public final class DurableCommands {
 
     /** Writes a drain from the registry snapshot. A cluster skips it, because its Raft log has the current drains. */
     public void restore(DrainCommand command, Ack<@Nullable Void> ack) {
-        if (store.isShared()) {
+        if (store.log().isShared()) {
             ack.done(Outcome.applied(0, null));
         } else {
             Futures.acknowledge(store.submit(command), ack);

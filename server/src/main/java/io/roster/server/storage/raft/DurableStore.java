@@ -3,7 +3,6 @@
 package io.roster.server.storage.raft;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.client.ClientManager;
@@ -21,34 +20,23 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.ServerClock;
-import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
-import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.Accounts;
-import io.roster.server.text.Loggers;
-import io.roster.server.worker.Lane;
-import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The durable data of the server. A command is written to the log, then applied to {@link DurableState}, then made
- * visible in the registry, and only then acknowledged. The log is opened when it exists at the start, when the members
- * first meet, or at the first command.
+ * visible in the registry, and only then acknowledged. {@link LocalLog} opens the log.
  *
  * <pre>
  *   submit -> bytes -> CommandLog (disk) -> decode -> DurableState -> Registry -> the future of submit
@@ -58,17 +46,9 @@ import org.slf4j.Logger;
  */
 public final class DurableStore implements Namespaces, AccountStore, ConfigStore, AutoCloseable {
 
-    private static final Logger log = Loggers.of(DurableStore.class);
-
     private static final String DIRECTORY = "durable";
-    private static final String CONTENTS = "configs";
-    private static final long REOPEN_MS = 5_000;
+    static final String CONTENTS = "configs";
 
-    /** Two threads, because one task waits for the disk. */
-    private static final Purpose UPKEEP = new Purpose("durable-upkeep", "checks of the Raft log", 2, 10);
-
-    private final Path directory;
-    private final CommandLog.Opener opener;
     private final boolean isOnDisk;
     private final HistoryLimits configHistory;
     private final ServerClock clock;
@@ -80,14 +60,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final ChangeListeners listeners;
     private final ContentStore contents;
     private final LogApplier applier;
-    private volatile boolean isShared;
-    private volatile boolean hasStartedEmpty = true;
-
-    private final MissingData missing = new MissingData();
-    private final EarlierData earlier;
-
-    /** Why the cluster takes no write through this member, or empty. */
-    private volatile Supplier<String> clusterProblem = () -> "";
+    private final LocalLog log;
 
     /**
      * @param data the data directory of the server
@@ -142,11 +115,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.waiting = new WaitingCommands(commands);
         this.configHistory = configHistory;
         this.clock = registry.registry().clock();
-
-        this.directory = data.resolve(DIRECTORY);
-        this.earlier = new EarlierData(data);
-
-        this.opener = opener;
         this.contents = contents;
         // Each state has a budget of its own.
         this.applier = new LogApplier(
@@ -158,6 +126,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 listeners,
                 commands,
                 waiting);
+        this.log = new LocalLog(data, isOnDisk, opener, commands, applier, waiting);
     }
 
     /** The directory of the log in a data directory. */
@@ -174,171 +143,29 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return isOnDisk;
     }
 
-    boolean isShared() {
-        return isShared;
-    }
-
-    /** Whether this server has a copy of the log. */
-    public boolean hasLog() {
-        return Files.exists(directory.resolve(CommandLog.ROLE_FILE));
-    }
-
-    /**
-     * Marks the store as part of a cluster. Without a local log, it does not know whether durable data exists until
-     * {@link #onOthers} is called.
-     */
-    public void share() {
-        isShared = true;
-        missing.hasCopy(hasLog());
-    }
-
-    /** Records the state of the other members' logs, and opens the local log if one of them has a log. */
-    public void onOthers(Map<String, LogStatus> answers, int members) {
-        missing.onOthers(answers, members, earlier.isLost());
-        if (answers.values().stream().anyMatch(LogStatus::getHasLog) && !hasFailed()) {
-            openForOthers();
-        }
-    }
-
-    /** Whether the local Raft log has failed. It is then reopened periodically. */
-    public boolean hasFailed() {
-        return !commands.view().problem().isEmpty();
-    }
-
-    /** Sets the source of the reason why the cluster rejects writes through this member. */
-    public void explainWith(Supplier<String> problem) {
-        clusterProblem = problem;
-    }
-
-    /** Whether this server has lost the durable data of an earlier run. */
-    public boolean hasLostData() {
-        return earlier.isLost();
-    }
-
-    /** Whether the Raft log has never held any user data; see {@link UnusedLog}. */
-    public boolean isUnused() {
-        return applier.isUnused();
-    }
-
-    /** Whether this server knows of durable data of which it has no copy yet. */
-    public boolean isCopying() {
-        return missing.isKnown();
+    /** This server's replica of the Raft log. */
+    public LocalLog log() {
+        return log;
     }
 
     @Override
     public void checkPresent() {
-        String reason = missing.reason();
-        if (!reason.isEmpty()) {
-            throw RegistryException.unavailable(reason).retryAfter(WaitingCommands.RETRY_MS);
-        }
-    }
-
-    /** Opens the log, because another server has one, or needs this one to create it. Returns at once. */
-    public void openForOthers() {
-        var unused = commands.open();
-    }
-
-    /** Whether the log is open. */
-    public boolean isOpen() {
-        return commands.isOpen();
-    }
-
-    /** Begins to restore the data of an earlier run, if there is any. Returns at once. */
-    public void startRestoring() {
-        earlier.check(Files.isDirectory(directory.resolveSibling(CONTENTS)));
-        if (!isShared) {
-            earlier.problems()
-                    .forEach(loss -> log.error(
-                            "the durable data of earlier runs is gone: {}; {}", loss.reason(), loss.remedy()));
-        }
-        if (Files.isDirectory(directory)) {
-            var unused = commands.open();
-        }
-    }
-
-    /**
-     * Starts the periodic tasks that time out waiting commands, reopen a failed log and record that durable data
-     * exists. They run until the workers close.
-     */
-    public void maintain(Workers workers) {
-        Lane lane = workers.open(UPKEEP);
-        lane.every(1_000, waiting::onSecond);
-        lane.every(REOPEN_MS, commands::reopenIfFailed);
-        lane.every(1_000, this::noteData);
-        lane.every(1_000, () -> earlier.onSecond(missing::isConfirmed));
-    }
-
-    private void noteData() {
-        if (isOnDisk && isOpen() && !isUnused()) {
-            earlier.onData();
-        }
-        earlier.refresh();
-    }
-
-    /**
-     * Waits until the data of an earlier run is visible. If no server that has it can be reached, it follows later. A server
-     * that {@linkplain #isCopying needs a copy} waits for it, however long that takes.
-     *
-     * @throws IOException if it cannot be used
-     */
-    public void awaitRestored() throws IOException {
-        do {
-            try {
-                if (missing.isElsewhere()) {
-                    openForOthers();
-                } else if (isCopying()) {
-                    // Opening the log could create a new one.
-                    Threads.sleep(WaitingCommands.RETRY_MS, "waiting for the other members");
-                    continue;
-                }
-                commands.awaitOpen();
-            } catch (CommandLog.UnreachableException later) {
-                log.warn(
-                        "{}: {}", isCopying() ? missing.reason() : "starting without durable data", later.getMessage());
-            }
-        } while (isCopying());
-        hasStartedEmpty = configs().revision() == 0;
+        log.checkPresent();
     }
 
     @Override
     public boolean hasStartedEmpty() {
-        return hasStartedEmpty || earlier.isLost();
-    }
-
-    /** Whether this server knows that it gets no changes from a leader. */
-    public boolean mayLag() {
-        if (!isShared) {
-            return false;
-        }
-        DurableLogView view = commands.view();
-        return view.leader().isEmpty() || !view.problem().isEmpty();
+        return log.hasStartedEmpty();
     }
 
     /** The state of the log. */
     public DurableLogView view() {
-        DurableLogView view = commands.view();
-        if (isCopying()) {
-            return view.with(missing.reason(), 0);
-        }
-        return view.with(view.problem().isEmpty() ? clusterProblem.get() : view.problem(), waiting.failed());
-    }
-
-    /** The current problems of the Raft log, including missing or lost data. */
-    public Stream<Problem> problems() {
-        // While others may have the data, its loss here needs no restore.
-        return Stream.concat(
-                commands.problems(),
-                missing.reason().isEmpty() ? earlier.problems() : Problem.Kind.REPLICA.because(missing.reason()));
+        return log.view();
     }
 
     /** See {@link CommandLog#confirmCurrent}. */
     public CompletableFuture<Void> confirmCurrent() {
         return commands.confirmCurrent();
-    }
-
-    /** Whether the log is being opened. */
-    public boolean isOpening() {
-        return commands.isOpening();
     }
 
     /**
@@ -349,7 +176,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      */
     public LiveBackup backUp(boolean isStale) {
         checkPresent();
-        return applier.backUp(isStale, isShared);
+        return applier.backUp(isStale, log.isShared());
     }
 
     /** The members of the cluster, as far as this server has applied the log. */
@@ -389,7 +216,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      * if this server has no log, UNAVAILABLE if the other one cannot lead it now.
      */
     public CompletableFuture<Void> transferLead(String server) {
-        if (!isOpen()) {
+        if (!log.isOpen()) {
             return CompletableFuture.failedFuture(RegistryException.precondition(
                     "there is no leader yet: the Raft log starts with the first change to durable data"));
         }
@@ -412,7 +239,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      */
     public CompletableFuture<Outcome<@Nullable Object>> submit(StoredCommand.Builder stored) {
         long number = lastNumber.incrementAndGet();
-        if (isShared && stored.getRequestKey() == 0) {
+        if (log.isShared() && stored.getRequestKey() == 0) {
             // A new leader that has started from a snapshot would not recognize an entry that is sent again.
             stored.setRequestKey(waiting.origin() + number);
         }
@@ -504,31 +331,14 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     private CommandLog openLog() throws IOException {
-        noteIfDiscarded();
-        try {
-            CommandLog opened = applier.open(opener, directory);
-            if (isOnDisk && !isUnused()) {
-                earlier.onData();
-                earlier.refresh();
-            }
-            missing.hasCopy(true);
-            return opened;
-        } finally {
-            noteIfDiscarded();
-        }
-    }
-
-    private void noteIfDiscarded() {
-        if (isShared && !hasLog()) {
-            missing.hasCopy(false);
-        }
+        return log.open();
     }
 
     /** Closes the log. Commands that still wait are rejected. */
     @Override
     public void close() throws IOException {
         try {
-            noteData();
+            log.noteData();
             commands.close();
         } finally {
             waiting.refuseAll("the server is stopping");

@@ -127,9 +127,11 @@ final class ReopeningLog implements AutoCloseable {
         opening.execute(task);
     }
 
-    /** Whether the log is open. */
-    synchronized boolean isOpen() {
-        return opened != null && opened.isDone() && isUsable(opened);
+    synchronized LocalLog.State state() {
+        if (opened != null && !opened.isDone()) {
+            return LocalLog.State.OPENING;
+        }
+        return opened != null && isUsable(opened) ? LocalLog.State.OPEN : LocalLog.State.CLOSED;
     }
 
     private synchronized @Nullable CompletableFuture<CommandLog> present() {
@@ -166,11 +168,6 @@ final class ReopeningLog implements AutoCloseable {
         return log == null
                 ? CompletableFuture.failedFuture(new SentenceException(ErrorText.LOG_NOT_OPEN.of()))
                 : log.confirmCurrent();
-    }
-
-    /** Whether the log is being opened. */
-    synchronized boolean isOpening() {
-        return opened != null && !opened.isDone();
     }
 
     /** Null while the log is being opened, and if that has failed. */

@@ -10,11 +10,12 @@
  *
  * <p>Every member, the submitting one too, decodes an entry and applies it with {@code DurableState.apply}, as a start
  * does. No lock is held across a write. The cluster version is the lowest format version of the members; code asks
- * {@code DurableStore.supports}. {@code ReleaseCheck} keeps members of 0.3 and older out.
+ * {@code DurableStore.view} for it. {@code ReleaseCheck} keeps out members that are older than the previous release.
  *
- * <p>The Raft log is the source of truth. Before Ratis opens it, {@code LogFiles} and {@code LogMetadata} check that it
- * is complete and rebuild what they can. {@code ContentStore} is a verified cache, repaired through
- * {@code LoggedContents}. Each member's {@code Problem} list feeds the status and the metrics.
+ * <p>The Raft log is the source of truth. {@code LocalLog} decides when to open it, and detects missing or lost data.
+ * Before Ratis opens it, {@code LogFiles} and {@code LogMetadata} check that it is complete and rebuild what they
+ * can. {@code ContentStore} is a verified cache, repaired through {@code LoggedContents}. Each member's
+ * {@code Problem} list feeds the status and the metrics.
  *
  * <p>A network backup waits for Raft's read index and streams a {@code LiveBackup}, which is encoded twice so that it
  * needs no disk. {@code UpgradeBackup} and {@code UpgradeSnapshot} keep the former version's data for a downgrade.

@@ -83,9 +83,9 @@ class DurableStoreTest {
                 log::open,
                 RatisLog::read,
                 new Workers());
-        store.share();
-        store.openForOthers();
-        store.awaitRestored();
+        store.log().share();
+        store.log().openForOthers();
+        store.log().awaitRestored();
         commands = new DurableCommands(store, node.registry(), PrincipalQuota.NONE);
     }
 

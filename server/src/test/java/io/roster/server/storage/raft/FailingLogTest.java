@@ -51,7 +51,7 @@ class FailingLogTest {
                     .hasMessageContaining("a newer release of Roster wrote it, so upgrade this server");
         }
         assertThat(attempts).hasValue(1);
-        assertThat(newer.isOpen()).isFalse();
+        assertThat(newer.state()).isEqualTo(LocalLog.State.CLOSED);
         newer.close();
     }
 
