@@ -125,6 +125,13 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
         return http2 != null && http2.connection().goAwayReceived();
     }
 
+    /** Sends GOAWAY, and closes the connection when its running calls have ended. */
+    public void closeGracefully() {
+        if (channel != null) {
+            var unused = channel.close();
+        }
+    }
+
     /** Counts how often this was called since the client has last sent something. */
     int countSilence() {
         return ++silence;

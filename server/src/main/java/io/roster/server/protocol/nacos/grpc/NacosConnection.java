@@ -153,6 +153,13 @@ final class NacosConnection {
         session = session == ended ? null : session;
     }
 
+    /** Closes the TCP connection, unless the client has set up another session on it. */
+    void closeIfUnused() {
+        if (session() == null) {
+            transport.closeGracefully();
+        }
+    }
+
     private void end() {
         NacosSession last;
         synchronized (this) {

@@ -237,7 +237,7 @@ final class NacosSession implements OutboundStream {
         watches.reauthorize();
         configWatches.reauthorize();
         if (isRefused) {
-            askToReconnect(parts.anotherServer(), RECONNECT_MS, "its permissions have changed");
+            askToReconnect(null, RECONNECT_MS, "its permissions have changed");
         }
     }
 
@@ -309,10 +309,7 @@ final class NacosSession implements OutboundStream {
         if (!isReplaced && logins.mayHaveLoggedIn(parts.access().anonymous(), nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat its anonymous requests with its login");
         }
-        if (parts.clients().reconnects().isIsolated()
-                && !isReplaced
-                && isJavaClient()
-                && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
+        if (parts.clients().reconnects().isIsolated() && !isReplaced && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
             // It tries the next address of its list, and comes back here if no other member responds.
             askToReconnect(null, leavingMs(), "most members cannot reach this server");
         }
@@ -341,16 +338,13 @@ final class NacosSession implements OutboundStream {
             isReplaced = true;
             close(CloseReason.GRACEFUL, "the server is stopping");
         } else {
-            askToReconnect(parts.anotherServer(), leavingMs(), "the server is stopping");
+            askToReconnect(null, leavingMs(), "the server is stopping");
         }
     }
 
     /** An operator wants the client to connect again: to this server or, with null, to any other one. */
     void move(@Nullable HostAndPort server) {
-        askToReconnect(
-                server == null ? parts.anotherServer() : server,
-                leavingMs(),
-                "an operator has redirected it to another server");
+        askToReconnect(server, leavingMs(), "an operator has redirected it to another server");
     }
 
     /** A registration or a subscription was refused because its token is not valid. */
@@ -361,9 +355,20 @@ final class NacosSession implements OutboundStream {
         }
     }
 
+    /**
+     * Asks the client to reconnect, and later ends its stream, which also moves the clients that ignore the request.
+     *
+     * @param next only an address that an operator gave, because the Go client 2.3.5 retries it for ever; with null, the client
+     *     takes the next address of its own list
+     */
     private void askToReconnect(@Nullable HostAndPort next, long withinMs, String reason) {
         // Its next server may not have its registrations yet when this stream ends.
         isReplaced = true;
+        if (next == null && client.info().sdk().startsWith("Nacos-Go-Client") && parts.hasAnotherServer()) {
+            // It would ignore the request, but it switches as soon as its stream ends.
+            loop.execute(() -> close(CloseReason.GRACEFUL, reason));
+            return;
+        }
         out.send(request("ConnectResetRequest", json -> {
             if (next != null) {
                 json.writeStringField("serverIp", next.getHost());
@@ -434,6 +439,11 @@ final class NacosSession implements OutboundStream {
             configs.close(ending);
             configWatches.close();
             subscriptions.clear();
+            if (isReplaced) {
+                // The Python client leaves its old connection open. Until it has switched, any call would open it
+                // again.
+                loop.after(RECONNECT_MS, connection::closeIfUnused);
+            }
         }
     }
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
-import com.google.common.net.HostAndPort;
 import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigPermissions;
 import io.roster.server.client.ClientManager;
@@ -19,10 +18,7 @@ import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.NacosDecoder;
 import io.roster.server.security.AccessControl;
 import io.roster.server.transport.grpc.StreamLimits;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What all sessions use.
@@ -52,30 +48,6 @@ public record SessionParts(
 
     /** Whether clients can connect to another server of the cluster now. */
     boolean hasAnotherServer() {
-        return members.all().stream().anyMatch(SessionParts::isAnotherServer);
-    }
-
-    private static boolean isAnotherServer(MemberView member) {
-        return member.state() != MemberView.State.SELF && member.isUsable();
-    }
-
-    /**
-     * A randomly chosen other server of the cluster to which clients can connect now; null if there is none. Clients find it by its
-     * address without the port, so servers with the same address cannot be recommended.
-     */
-    @Nullable
-    HostAndPort anotherServer() {
-        List<MemberView> all = members.all();
-        List<HostAndPort> others = all.stream()
-                .filter(SessionParts::isAnotherServer)
-                .filter(member -> all.stream()
-                                .filter(other ->
-                                        other.info().host().equals(member.info().host()))
-                                .count()
-                        == 1)
-                .map(member -> HostAndPort.fromParts(
-                        member.info().host(), member.info().port()))
-                .toList();
-        return others.isEmpty() ? null : others.get(ThreadLocalRandom.current().nextInt(others.size()));
+        return members.all().stream().anyMatch(member -> member.state() != MemberView.State.SELF && member.isUsable());
     }
 }

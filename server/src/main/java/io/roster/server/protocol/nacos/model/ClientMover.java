@@ -13,7 +13,7 @@ public interface ClientMover {
      * Asks some clients. Their instances stay listed meanwhile.
      *
      * @param clients their ids
-     * @param server the main port to which they should connect; null for any other server
+     * @param server the main port to which they should connect; with null, each takes the next address of its list
      */
     void move(Set<String> clients, @Nullable HostAndPort server);
 }

@@ -5,6 +5,8 @@ package io.roster.server.protocol.nacos.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -14,8 +16,13 @@ import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.Payload;
 import io.roster.proto.nacos.RequestGrpc;
 import io.roster.server.RosterServer;
+import io.roster.server.ServerInternals;
+import io.roster.server.fixture.Eventually;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.net.URI;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +101,48 @@ class NacosGrpcTest {
             assertThat(client.next()).startsWith("ConnectResetRequest");
             assertThat(client.next()).isEqualTo("end of stream");
         }
+    }
+
+    @Test
+    void theConnectionOfARedirectedClientIsClosedUnlessItHasANewSession() throws Exception {
+        BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
+        server.close();
+        server = ServerInternals.start(
+                RosterServer.builder().port(0).set(Setting.STARTUP_GRACE, 0),
+                loop -> holdingTimers(loop, 10_000, timers));
+        try (Client gone = new Client();
+                Client returned = new Client()) {
+            gone.setUp();
+            returned.setUp();
+            URI.create("http://127.0.0.1:" + server.port() + "/nacos/v2/core/loader/reloadCurrent?count=0")
+                    .toURL()
+                    .openStream()
+                    .close();
+            for (Client client : List.of(gone, returned)) {
+                assertThat(client.next()).startsWith("ConnectResetRequest");
+                assertThat(client.next()).isEqualTo("end of stream");
+            }
+            returned.setUp();
+            assertThat(gone.channel.getState(false)).isEqualTo(ConnectivityState.READY);
+
+            Eventually.eventually(() -> timers.size() >= 2);
+            timers.forEach(Runnable::run);
+
+            Eventually.eventually(() -> gone.channel.getState(false) == ConnectivityState.IDLE);
+            assertThat(returned.ask("HealthCheckRequest", "{}")).contains("\"resultCode\":200");
+            assertThat(returned.channel.getState(false)).isEqualTo(ConnectivityState.READY);
+        }
+    }
+
+    /** A loop that leaves it to the test to run the timers with a certain delay. */
+    private static EventLoop holdingTimers(EventLoop real, long delayMs, BlockingQueue<Runnable> timers) {
+        return Reflection.newProxy(EventLoop.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("after") && arguments[0].equals(delayMs)) {
+                timers.add(() -> real.execute((Runnable) arguments[1]));
+                return (EventLoop.Timer) () -> {};
+            }
+            return method.invoke(real, arguments);
+        });
     }
 
     /** A client with its own connection. */

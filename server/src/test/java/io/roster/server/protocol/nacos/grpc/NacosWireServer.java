@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Nacos gRPC services on an in-process server, with a clock that the test controls. Each client has a connection of its
@@ -133,10 +134,10 @@ final class NacosWireServer implements AutoCloseable {
         loops.settle();
     }
 
-    /** Asks every client to connect to a certain server. */
-    void moveTo(String address) {
+    /** Asks every client to connect to a certain server or, with null, to any other one. */
+    void moveTo(@Nullable String address) {
         Set<String> ids = clients.after("").stream().map(each -> each.id()).collect(Collectors.toSet());
-        services.move(ids, HostAndPort.fromString(address));
+        services.move(ids, address == null ? null : HostAndPort.fromString(address));
         loops.settle();
     }
 
