@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a client.
  *
  * @param gracePeriodMs how long the server keeps the client's instances after its connection breaks
+ * @param isGracePeriodFixed whether the user has set that time, so that the server does not prolong it in an outage
  * @param listenerExecutor null means a thread of the client's own
  * @param cacheDirectory the local cache for these servers, this namespace and this user; null if there is none
  */
@@ -26,6 +27,7 @@ record ClientSettings(
         Map<String, String> labels,
         long timeoutMs,
         long gracePeriodMs,
+        boolean isGracePeriodFixed,
         Lifetime lifetime,
         @Nullable Executor listenerExecutor,
         ClientIdentity identity,

@@ -326,6 +326,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 .setSdkVersion(version == null ? "" : version)
                 .putAllLabels(settings.labels())
                 .setGracePeriodMs(settings.gracePeriodMs())
+                .setGracePeriodIsFixed(settings.isGracePeriodFixed())
                 .setSendsReceipts(true)
                 .setAcceptsParts(true)
                 .build();

@@ -43,6 +43,7 @@ public final class RosterClientBuilder {
     private String namespace = "public";
     private long timeoutMs = ClientSettings.DEFAULT_TIMEOUT_MS;
     private long gracePeriodMs = ClientSettings.DEFAULT_GRACE_PERIOD_MS;
+    private boolean isGracePeriodFixed;
     private Lifetime lifetime = Lifetime.CONNECTION;
     private @Nullable Executor listenerExecutor;
     private ClientIdentity identity = new ClientIdentity.Anonymous();
@@ -114,7 +115,8 @@ public final class RosterClientBuilder {
     /**
      * Sets how long the server keeps the client's ephemeral instances after its connection breaks. If the client
      * reconnects in time, subscribers notice nothing. With zero, the instances are removed as soon as the connection
-     * breaks. The server caps the value at its {@code --max-grace-period}. Default: 5 s.
+     * breaks. The server caps the value at its {@code --max-grace-period}. Default: 5 s, or 60 s if most instances of
+     * a service lose their connections together and still accept calls.
      *
      * <p>The instances of a crashed application are usually removed at once, because the server detects that their
      * ports have closed. They stay for the grace period if it cannot detect that, for example when the host is
@@ -122,6 +124,7 @@ public final class RosterClientBuilder {
      */
     public RosterClientBuilder gracePeriod(Duration value) {
         gracePeriodMs = value.toMillis();
+        isGracePeriodFixed = true;
         return this;
     }
 
@@ -365,6 +368,7 @@ public final class RosterClientBuilder {
                 labels,
                 timeoutMs,
                 gracePeriodMs,
+                isGracePeriodFixed,
                 lifetime,
                 listenerExecutor,
                 identity,

@@ -98,7 +98,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 () -> durable != null && durable.log().exists());
         this.port = new ClusterPort(members.self(), base.loops(), tls, tls == null ? proofs(base, known) : null);
         this.calls = new MemberCalls(port::connect);
-        this.logMembers = new LogMembers(known, calls, durable, node.clients().reconnects());
+        this.logMembers = new LogMembers(known, calls, durable, node.clients()::situation);
         this.membership = new Membership(
                 members,
                 own,

@@ -39,7 +39,7 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
                 reachable(address.getAddress()),
                 node.queries().overDns(),
                 () -> node.startupGrace().mayMissInstances()
-                        || node.clients().reconnects().isInMinority()
+                        || node.clients().situation().isInMinority()
                         || members.readIndex().mayBeStale(),
                 () -> isDismissing.getAsBoolean() || node.startupGrace().isBehindAfterPause());
         return new DnsPort(address, server);

@@ -3,17 +3,19 @@
 package io.roster.server;
 
 import io.roster.server.admin.metrics.QueryCounts;
+import io.roster.server.client.Absence;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.EarlierState;
 import io.roster.server.client.PauseDetector;
 import io.roster.server.client.PrincipalUsages;
-import io.roster.server.client.RestoredClients;
+import io.roster.server.client.Situation;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.health.eviction.MissingClients;
 import io.roster.server.health.heartbeat.HealthCheckScheduler;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
@@ -54,6 +56,7 @@ public final class RegistryNode implements AutoCloseable {
     private final PauseDetector pauses;
     private final AtomicBoolean healthChecks;
     private final ActiveChecks activeChecks;
+    private final MissingClients missing;
     private final ListeningClients configClients = new ListeningClients();
     private final QueryCounts queries = new QueryCounts();
     private final List<EventLoop.Timer> timers = new ArrayList<>();
@@ -73,6 +76,7 @@ public final class RegistryNode implements AutoCloseable {
         clients = new ClientManager(
                 settings.maxClients(),
                 this::release,
+                this::onMissing,
                 pauses,
                 new PrincipalUsages(settings.quota()),
                 loops.get(0)::nowMs);
@@ -82,19 +86,25 @@ public final class RegistryNode implements AutoCloseable {
                 loops.get(0),
                 settings.startupGraceMs(),
                 settings.maxStartupGraceMs(),
-                () -> clients.connectCount() + clients.reconnects().failureCount() + refusedConnects.getAsLong(),
+                () -> clients.connectCount() + clients.gracePeriods().failedReconnects() + refusedConnects.getAsLong(),
                 clients::count);
         healthChecks = new AtomicBoolean(settings.isHealthChecked());
-        activeChecks = new ActiveChecks(registry, clients, settings.checks(), () -> healthChecks.get() && !isStopping);
+        activeChecks = new ActiveChecks(registry, settings.checks(), () -> healthChecks.get() && !isStopping);
+        missing = new MissingClients(
+                registry, clients, activeChecks, settings.checks().rule(), () -> false);
+        timers.add(loops.get(0).every(MissingClients.CHECK_MS, missing::check));
+        clients.elsewhere().whenRunEnds(missing::check);
         startupGrace.whenOver(fanouts::endStartupGrace);
     }
 
     private void release(Client client, CloseReason reason) {
-        activeChecks.release(client, reason, () -> {
-            if (!isStopping) {
-                registry.release(client, reason);
-            }
-        });
+        if (!isStopping) {
+            registry.release(client, reason);
+        }
+    }
+
+    private void onMissing(Client client, Absence absence, long graceMs, String message) {
+        missing.onMissing(client, absence, graceMs, message);
     }
 
     /**
@@ -109,12 +119,14 @@ public final class RegistryNode implements AutoCloseable {
         registry.shards()
                 .forEach(shard -> shard.loop().run(() -> {
                     shard.failures().restore(settings.isHealthChecked());
-                    shard.begin(clients.reconnects());
+                    shard.begin(settings.checks().rule(), clients::situation, activeChecks::probeLease);
                     shard.forgiveSilence();
                 }));
-        RestoredClients restored = new RestoredClients(clients);
-        startupGrace.whenOver(() -> first.run(() -> restored.endAbsent(first, settings.minReturnMs())));
-        Runnable endReconnects = () -> startupGrace.whenOver(clients.reconnects()::endAfterStart);
+        first.run(missing::awaitRestored);
+        Runnable endReconnects = () -> startupGrace.whenOver(() -> {
+            clients.changeSituation(Situation::started);
+            first.execute(missing::check);
+        });
         if (settings.minReturnMs() > 0 && earlier != EarlierState.NONE) {
             timers.add(first.after(settings.minReturnMs(), endReconnects));
         } else {
@@ -198,6 +210,7 @@ public final class RegistryNode implements AutoCloseable {
      */
     @Override
     public void close() {
+        missing.stop();
         isStopping = true;
         timers.forEach(EventLoop.Timer::cancel);
         fanouts.mute();

@@ -39,8 +39,10 @@ record ClientFactory(RosterProperties properties, String application, RosterConn
                 .servers(details.getServers().toArray(String[]::new))
                 .app(application)
                 .namespace(properties.namespace())
-                .timeout(properties.timeout())
-                .gracePeriod(properties.gracePeriod());
+                .timeout(properties.timeout());
+        if (properties.gracePeriod() != null) {
+            client.gracePeriod(properties.gracePeriod());
+        }
         properties.labels().forEach(client::label);
         authenticate(client);
         encrypt(client, renewed);

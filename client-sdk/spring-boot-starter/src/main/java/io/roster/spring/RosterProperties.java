@@ -30,7 +30,7 @@ record RosterProperties(
         @DefaultValue("public") String namespace,
         @DefaultValue(ServiceName.DEFAULT_GROUP) String group,
         @DefaultValue("5s") Duration timeout,
-        @DefaultValue("5s") Duration gracePeriod,
+        @Nullable Duration gracePeriod,
         @Nullable String user,
         @DefaultValue("") String password,
         @Nullable String token,

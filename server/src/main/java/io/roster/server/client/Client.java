@@ -5,7 +5,7 @@ package io.roster.server.client;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +39,9 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     /** Null until the {@link ClientManager} knows the client. */
     private volatile @Nullable PrincipalUsage usage;
 
-    private volatile Reachability reachability = Reachability.of(Reachability.State.UNTESTED, Set.of());
+    private volatile Reachability reachability = Reachability.of(Reachability.State.UNTESTED, Map.of());
 
+    private volatile @Nullable Absence absence;
     private volatile long lastActiveMs;
     private volatile int subscriptions;
 
@@ -101,8 +102,35 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     }
 
     /** Records the result of probing the client's instances. */
-    public final synchronized void reachability(Reachability.State state, Set<Reachability.Address> accepted) {
+    public final synchronized void reachability(Reachability.State state, Map<Reachability.Address, Boolean> accepted) {
         reachability = Reachability.of(state, accepted);
+    }
+
+    /** Takes over which ports have accepted connections from another member, or from an earlier run of this one. */
+    public final synchronized void inheritPorts(Map<Reachability.Address, Boolean> accepted) {
+        if (!accepted.isEmpty() && reachability.state() != Reachability.State.KNOWN) {
+            reachability = Reachability.of(reachability.state(), accepted);
+        }
+    }
+
+    /** Identifies the client's process as well as possible. Nacos clients send no ID, but a port has only one owner. */
+    public String process() {
+        return info.process().isEmpty()
+                ? reachability.accepted().keySet().stream()
+                        .map(port -> port.host() + ':' + port.port())
+                        .min(String::compareTo)
+                        .orElse(id)
+                : info.process();
+    }
+
+    /** The period in which the client is missing now, or null. */
+    public final @Nullable Absence absence() {
+        return absence;
+    }
+
+    /** Begins an absence or, with null, ends it. */
+    public final synchronized void absence(@Nullable Absence present) {
+        absence = present;
     }
 
     /** Marks the client's instances as being probed. Returns false if they are marked already. */

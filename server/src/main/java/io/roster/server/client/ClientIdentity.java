@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param principal the name of the principal whose quota the client uses, or empty
  * @param isLeased whether heartbeats keep its registrations; otherwise its stream does
  * @param session the session by which a stream to another server may take it over, or null if none may
+ * @param ports see {@link Reachability#accepted}
+ * @param missingProcess its {@link Client#process} while it has no stream to its member; otherwise empty
  */
 public record ClientIdentity(
         String id,
         String principal,
         boolean isLeased,
         @Nullable SessionHash session,
-        String app) {
+        String app,
+        Map<Reachability.Address, Boolean> ports,
+        String missingProcess) {
 
     public ClientIdentity {
         if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
@@ -37,6 +42,8 @@ public record ClientIdentity(
                 client.principal(),
                 isLeased,
                 session,
-                client.info().app());
+                client.info().app(),
+                client.reachability().accepted(),
+                client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "");
     }
 }

@@ -13,9 +13,11 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,9 +62,9 @@ public final class ClientManager {
     private final BiConsumer<Client, CloseReason> release;
 
     private final PrincipalUsages usages;
-    private final ClientsElsewhere elsewhere = new ClientsElsewhere(this);
+    private final ClientsElsewhere elsewhere;
     private final GracePeriods gracePeriods;
-    private final Reconnects reconnects = new Reconnects();
+    private final AtomicReference<Situation> situation = new AtomicReference<>(Situation.STARTING);
     private final LongSupplier clockMs;
 
     /**
@@ -70,6 +72,7 @@ public final class ClientManager {
      *
      * @param maxClients how many clients there may be at once
      * @param release removes the registrations of an ended client; must not block
+     * @param missing watches the clients whose streams have broken
      * @param pauses gives clients time to reconnect after a process pause of the server
      * @param usages counts what the clients of each principal use
      * @param clockMs the server's monotonic clock
@@ -77,12 +80,14 @@ public final class ClientManager {
     public ClientManager(
             int maxClients,
             BiConsumer<Client, CloseReason> release,
+            GracePeriods.Listener missing,
             PauseDetector pauses,
             PrincipalUsages usages,
             LongSupplier clockMs) {
         this.maxClients = maxClients;
         this.release = release;
-        this.gracePeriods = new GracePeriods(this, pauses);
+        this.gracePeriods = new GracePeriods(this, pauses, missing);
+        this.elsewhere = new ClientsElsewhere(missing);
         this.usages = usages;
         this.clockMs = clockMs;
     }
@@ -142,7 +147,7 @@ public final class ClientManager {
     }
 
     /** Adds a client from the registry snapshot, ignoring the limits. Returns false if its ID is in use. */
-    boolean restore(ConnectionBasedClient client) {
+    public boolean restore(ConnectionBasedClient client) {
         PrincipalUsage usage = usages.of(client.info().principal());
         usage.countClient();
         return addCounted(client, usage);
@@ -171,8 +176,10 @@ public final class ClientManager {
     }
 
     /** Finds or creates the client of an address from the registry snapshot, ignoring the limits. */
-    IpPortBasedClient restoredIpPort(String id, ClientInfo info, long nowMs) {
-        return Objects.requireNonNull(ipPort(id, info, nowMs, false));
+    public IpPortBasedClient restoredIpPort(String id, ClientInfo info, long nowMs) {
+        IpPortBasedClient client = Objects.requireNonNull(ipPort(id, info, nowMs, false));
+        client.absence(new Absence(EvictionRule.Cause.RESTORED, nowMs));
+        return client;
     }
 
     private @Nullable IpPortBasedClient ipPort(String id, ClientInfo info, long nowMs, boolean isLimited) {
@@ -256,9 +263,13 @@ public final class ClientManager {
         return gracePeriods;
     }
 
-    /** Tracks whether clients are expected to reconnect after a restart or the loss of a member. */
-    public Reconnects reconnects() {
-        return reconnects;
+    /** This server's present situation. */
+    public Situation situation() {
+        return Objects.requireNonNull(situation.get());
+    }
+
+    public void changeSituation(UnaryOperator<Situation> change) {
+        situation.updateAndGet(change);
     }
 
     /** Generates a random session ID that cannot be guessed. */
@@ -340,9 +351,34 @@ public final class ClientManager {
         }
     }
 
+    /**
+     * Ends a missing client, and leaves its registrations to the caller. May be repeated with another reason.
+     *
+     * @return false if the client has returned
+     */
+    public boolean endMissing(Client client, Absence absence, CloseReason reason, String message) {
+        boolean isFirst;
+        synchronized (client) {
+            if (client.absence() != absence) {
+                return false;
+            }
+            isFirst = client.close();
+        }
+        client.ending(reason);
+        if (isFirst) {
+            remove(client, message);
+        }
+        return true;
+    }
+
     /** Releases what an ended client has registered. */
     void release(Client client, CloseReason reason, String message) {
         client.ending(reason);
+        remove(client, message);
+        release.accept(client, reason);
+    }
+
+    private void remove(Client client, String message) {
         clients.remove(client.id(), client);
         forget(client);
         if (client instanceof ConnectionBasedClient stream && stream.session() != null) {
@@ -354,7 +390,6 @@ public final class ClientManager {
                 client.id(),
                 message,
                 client.registrationCount());
-        release.accept(client, reason);
     }
 
     private static void forget(Client client) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** The clients of the other servers of the cluster. Thread: any. */
 public final class ClientsElsewhere {
 
-    /** Clients of a lost server that end at once: releasing them takes about a millisecond. */
-    private static final int ENDED_AT_ONCE = 500;
-
     private final List<RemoteClients> homes = new CopyOnWriteArrayList<>();
-    private final ClientManager clients;
+    private final GracePeriods.Listener missing;
+    private volatile Runnable runEnded = () -> {};
 
-    ClientsElsewhere(ClientManager clients) {
-        this.clients = clients;
+    ClientsElsewhere(GracePeriods.Listener missing) {
+        this.missing = missing;
     }
 
     /**
@@ -44,23 +41,24 @@ public final class ClientsElsewhere {
 
     /** Adds the clients of another server of the cluster. */
     public void add(RemoteClients home) {
+        home.listen(missing);
         homes.add(home);
     }
 
-    /**
-     * Ends the remaining clients of a lost member, in slices. They end in the order of their IDs, so that
-     * self-preservation suspends the same evictions on all members.
-     */
-    public void end(RemoteClients home, EventLoop loop) {
-        loop.run(() -> loop.forEachInSlices(home.all().iterator(), ENDED_AT_ONCE, this::end, () -> homes.remove(home)));
+    /** Sets what evicts the clients of a lost run without waiting for its next check. */
+    public void whenRunEnds(Runnable check) {
+        runEnded = check;
     }
 
-    /** Ends one client of a lost server. */
-    public void end(RemoteClient client) {
-        clients.close(
-                client,
-                CloseReason.LOST,
-                "it did not reconnect after " + client.home().member() + " was lost");
+    /** The grace period of a lost run is over. */
+    public void onRunEnded() {
+        runEnded.run();
+    }
+
+    /** The runs of other members whose clients are missing. Forgets those that have ended and have nothing left. */
+    public List<RemoteClients> lost() {
+        homes.removeIf(RemoteClients::isOver);
+        return homes.stream().filter(home -> home.loss() != null).toList();
     }
 
     /** The replicas of the client with this session, one for each run of another member that still has the client. */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.loop.EventLoop;
+import io.roster.server.client.EvictionRule.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,23 +18,20 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Thread: any. The stream and the grace period are guarded by this object's monitor. It serializes the end of a
- * stream, a takeover and the timer of the grace period.
+ * stream, a takeover and an eviction.
  */
 public final class ConnectionBasedClient extends Client {
 
     private final @Nullable SessionHash session;
     private @Nullable ClientStream stream;
-    private @Nullable GracePeriod gracePeriod;
+    private boolean isGracePeriodFixed;
     private long gracePeriodMs;
     private volatile int sessionNumber;
 
     /** The highest session number that the client is known to have had with any server. */
     private int highestNumber;
 
-    /** Whether the client was restored from the registry snapshot and has not reconnected yet. */
-    private boolean isAwaitingReturn;
-
-    /** A stream that breaks before this moment is a failed reconnect; see {@link Reconnects}. */
+    /** A stream that breaks before this moment is a failed reconnect. */
     private long steadyAtMs = Long.MIN_VALUE;
 
     /** Creates a client that ends with its stream and cannot be taken over. */
@@ -72,7 +69,7 @@ public final class ConnectionBasedClient extends Client {
     public static ConnectionBasedClient restored(
             String id, ClientInfo info, long nowMs, @Nullable SessionHash session, long gracePeriodMs) {
         ConnectionBasedClient client = new ConnectionBasedClient(id, info, nowMs, session, null, gracePeriodMs);
-        client.isAwaitingReturn = true;
+        client.absence(new Absence(Cause.RESTORED, nowMs));
         return client;
     }
 
@@ -88,25 +85,14 @@ public final class ConnectionBasedClient extends Client {
 
     /** Whether the client was restored from the registry snapshot and has not reconnected yet. */
     public synchronized boolean isAwaitingReturn() {
-        return isAwaitingReturn;
-    }
-
-    /** The grace period of a client that was restored from a snapshot and has not come back; else null. */
-    synchronized @Nullable GracePeriod absence() {
-        return isAwaitingReturn ? gracePeriod : null;
-    }
-
-    /**
-     * Whether the grace period has expired, and the client is kept only because this server is in the minority of a
-     * network partition; see {@link Reconnects#isInMinority}.
-     */
-    public synchronized boolean isOverdue() {
-        return gracePeriod != null && gracePeriod.isOverdue;
+        Absence absence = absence();
+        return absence != null && absence.cause() == Cause.RESTORED;
     }
 
     /** When the client's stream broke, on the server's monotonic clock, or null while it has one. */
     public synchronized @Nullable Long disconnectedAtMs() {
-        return gracePeriod == null ? null : (Long) gracePeriod.startMs();
+        Absence absence = absence();
+        return absence == null || isClosed() ? null : (Long) absence.sinceMs();
     }
 
     /**
@@ -124,12 +110,11 @@ public final class ConnectionBasedClient extends Client {
             former = stream;
             stream = newStream;
             gracePeriodMs = newGracePeriodMs;
-            if (isAwaitingReturn || isReconnecting(nowMs)) {
+            if (isAwaitingReturn() || isReconnecting(nowMs)) {
                 onReconnect(nowMs);
             }
-            isAwaitingReturn = false;
             info(newInfo);
-            endGracePeriod();
+            absence(null);
         }
         if (former == null) {
             then.run();
@@ -141,12 +126,13 @@ public final class ConnectionBasedClient extends Client {
 
     /** Records that the client has reconnected from another member, or after a restart of this server. */
     public synchronized void onReconnect(long nowMs) {
-        steadyAtMs = nowMs + Reconnects.STEADY_MS;
+        steadyAtMs = nowMs + EvictionRule.STEADY_MS;
     }
 
-    /** Whether no stream of the client has stayed open for {@link Reconnects#STEADY_MS} after {@link #onReconnect}. */
-    synchronized boolean isReconnecting(long nowMs) {
-        return (gracePeriod == null ? nowMs : gracePeriod.startMs()) < steadyAtMs;
+    /** Whether no stream of the client has stayed open for {@link EvictionRule#STEADY_MS} after {@link #onReconnect}. */
+    public synchronized boolean isReconnecting(long nowMs) {
+        Absence absence = absence();
+        return (absence == null ? nowMs : absence.sinceMs()) < steadyAtMs;
     }
 
     @Override
@@ -180,38 +166,29 @@ public final class ConnectionBasedClient extends Client {
     }
 
     /**
-     * Starts the grace period after a stream has broken. A client without registrations ends at once.
+     * Begins an absence after a stream has broken. A client without registrations ends at once.
      *
-     * @param leastMs the minimum grace period, even if the client has asked for less
-     * @return the new grace period, of 0 ms if this call has ended the client; null if the client has another stream,
-     *     is already in a grace period or had already ended
+     * @return null if the client has another stream, is missing already or had ended
      */
-    synchronized @Nullable GracePeriod startGracePeriod(@Nullable ClientStream broken, long nowMs, long leastMs) {
-        if (isClosed() || stream != broken || gracePeriod != null) {
+    synchronized @Nullable Absence loseStream(@Nullable ClientStream broken, long nowMs) {
+        if (isClosed() || stream != broken || absence() != null) {
             return null;
         }
         stream = null;
-        GracePeriod begun = new GracePeriod(nowMs, registrationCount() == 0 ? 0 : Math.max(gracePeriodMs, leastMs));
-        if (begun.lengthMs() == 0) {
+        absence(new Absence(Cause.STREAM_BROKE, nowMs));
+        if (registrationCount() == 0) {
             close();
-        } else {
-            gracePeriod = begun;
         }
-        return begun;
+        return absence();
     }
 
-    /** Sets the timer that ends a grace period. */
-    synchronized void timer(GracePeriod begun, EventLoop.Timer timer) {
-        begun.timer(timer);
+    /** Whether its user has set the grace period, which no outage then prolongs. */
+    public synchronized boolean isGracePeriodFixed() {
+        return isGracePeriodFixed;
     }
 
-    /**
-     * Ends the client if it is still in the given grace period.
-     *
-     * @return whether this call ended it
-     */
-    synchronized boolean closeAfter(GracePeriod begun) {
-        return gracePeriod == begun && close();
+    public synchronized void fixGracePeriod(boolean isFixed) {
+        isGracePeriodFixed = isFixed;
     }
 
     /**
@@ -221,18 +198,5 @@ public final class ConnectionBasedClient extends Client {
      */
     synchronized boolean closeWith(ClientStream ended) {
         return stream == ended && close();
-    }
-
-    @Override
-    synchronized boolean close() {
-        endGracePeriod();
-        return super.close();
-    }
-
-    private void endGracePeriod() {
-        if (gracePeriod != null) {
-            gracePeriod.end();
-            gracePeriod = null;
-        }
     }
 }

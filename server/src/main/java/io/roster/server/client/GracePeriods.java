@@ -4,40 +4,35 @@ package io.roster.server.client;
 
 import io.roster.server.loop.EventLoop;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the clients whose streams have broken, unless they return in time. Thread: any. */
+/** Receives the ends of streams from the protocols, and reports the clients that may return as missing. Thread: any. */
 public final class GracePeriods {
 
     /** To readers of the log, this is about clients. */
     private static final Logger log = LoggerFactory.getLogger(ClientManager.class);
 
-    /** See {@link #expectMoves}. The limit is longer than a server needs to replace a silent connection to another one. */
-    private static final long MAX_EXTENSION_MS = 15_000;
-
-    private static final long EXTENSION_MS = 500;
-    private static final long OVERDUE_CHECK_MS = 5_000;
-
     private final ClientManager clients;
     private final PauseDetector pauses;
+    private final Listener listener;
+    private final LongAdder failedReconnects = new LongAdder();
 
-    /** Gets each client whose grace period begins, and what ends the client unless it has returned. */
-    private volatile BiConsumer<ConnectionBasedClient, Runnable> lost = (client, end) -> {};
+    /** Watches missing clients until they return or are evicted. Called on any thread; must not block. */
+    @FunctionalInterface
+    public interface Listener {
 
-    private volatile boolean expectsMoves;
-
-    GracePeriods(ClientManager clients, PauseDetector pauses) {
-        this.clients = clients;
-        this.pauses = pauses;
+        /** A client's stream has broken, here or at the member that has replicated it. */
+        void onMissing(Client client, Absence absence, long graceMs, String message);
     }
 
-    /** Sets whether this server will soon learn of clients that have moved to other ones. Grace periods last a little longer then. */
-    public void expectMoves(boolean isExpected) {
-        expectsMoves = isExpected;
+    GracePeriods(ClientManager clients, PauseDetector pauses, Listener listener) {
+        this.clients = clients;
+        this.pauses = pauses;
+        this.listener = listener;
     }
 
     /** Whether clients may just have left because this server was paused; see {@link PauseDetector}. */
@@ -45,68 +40,52 @@ public final class GracePeriods {
         return pauses.graceAfterPauseMs(loop) > 0;
     }
 
+    /** Whether a client has just reconnected while others still do. If that fails, it has as much time as they have. */
+    public boolean isExpected(ConnectionBasedClient client, EventLoop loop) {
+        return clients.situation().expectsReconnects() && client.isReconnecting(loop.nowMs());
+    }
+
+    /** How many streams of {@linkplain #isExpected expected} clients have broken. These clients will try again. */
+    public long failedReconnects() {
+        return failedReconnects.sum();
+    }
+
     /**
-     * Ends a client whose stream has broken: after its grace period, or at once if it has none. Has no effect if the
-     * client has another stream.
+     * A stream has broken. Has no effect if the client has another stream.
      *
      * @param stream the broken stream, or null if the protocol's streams cannot be taken over
      * @param loop the loop whose clock is used
      */
     public void onStreamLost(
             ConnectionBasedClient client, @Nullable ClientStream stream, EventLoop loop, String message) {
+        Absence absence = begin(client, stream, loop, CloseReason.LOST, message);
+        if (absence == null) {
+            return;
+        }
         boolean isExpected = isExpected(client, loop);
-        long leastMs =
-                Math.max(pauses.graceAfterPauseMs(loop), isExpected || mayBeElsewhere(client) ? EXTENSION_MS : 0);
-        GracePeriod begun = client.startGracePeriod(stream, loop.nowMs(), leastMs);
-        if (begun != null && begun.lengthMs() > 0) {
-            if (isExpected) {
-                clients.reconnects().onFailure();
-            }
+        failedReconnects.add(isExpected ? 1 : 0);
+        long graceMs = Math.max(client.gracePeriodMs(), pauses.graceAfterPauseMs(loop));
+        if (graceMs > 0 || isExpected) {
             log.info(
                     ClientNetwork.logMarker(client.info().address()),
                     "client {} disconnected, and keeps its instances if it reconnects within {} ms{}: {}",
                     client.id(),
-                    begun.lengthMs(),
+                    graceMs,
                     isExpected ? ", or while other clients reconnect" : "",
                     message);
         }
-        endAfter(client, begun, loop, message);
-        if (begun != null && begun.lengthMs() > 0) {
-            detectCrash(client, begun);
-        }
+        listener.onMissing(client, absence, graceMs, message);
     }
 
-    private void detectCrash(ConnectionBasedClient client, GracePeriod begun) {
-        lost.accept(client, () -> {
-            if (client.closeAfter(begun)) {
-                clients.release(
-                        client, CloseReason.ENDED, "its stream broke, and its instances do not accept connections");
-            }
-        });
-    }
-
-    /**
-     * Lets a listener find out from now on whether lost clients have ended.
-     *
-     * @param listener gets each client whose grace period begins, and what ends the client unless it has returned. Called on
-     *     any thread; must not block.
-     */
-    public void onStreamLost(BiConsumer<ConnectionBasedClient, Runnable> listener) {
-        lost = listener;
-    }
-
-    /**
-     * The stream of a client has ended because the server asked the client to connect again. Its registrations stay for a
-     * time, in which its new stream registers them again.
-     */
+    /** The server has asked a client without a session to reconnect. Its next stream registers its instances again. */
     public void onStreamReplaced(ConnectionBasedClient client, EventLoop loop, long graceMs, String message) {
-        endAfter(client, client.startGracePeriod(null, loop.nowMs(), graceMs), loop, message);
+        onStreamEnded(client, CloseReason.LOST, loop, graceMs, () -> CompletableFuture.completedFuture(true), message);
     }
 
     /**
-     * The stream of a client without a session has ended. If the client is reconnecting, its registrations stay as after
-     * {@link #onStreamReplaced}. Otherwise it ends for the given reason.
+     * The stream of a client without a session has ended.
      *
+     * @param graceMs the client's grace period if it is reconnecting
      * @param isReconnect asked only if the client has registrations; they stay until the answer
      */
     public void onStreamEnded(
@@ -116,67 +95,36 @@ public final class GracePeriods {
             long graceMs,
             Supplier<CompletableFuture<Boolean>> isReconnect,
             String message) {
-        GracePeriod begun = client.startGracePeriod(null, loop.nowMs(), graceMs);
-        if (begun == null) {
-            return;
-        }
-        if (begun.lengthMs() == 0) {
-            clients.release(client, reason, message);
+        Absence absence = begin(client, null, loop, reason, message);
+        if (absence == null) {
             return;
         }
         var unused = isReconnect.get().whenComplete((mayReturn, failure) -> {
             if (failure != null) {
                 log.warn("it is not known whether client {} is reconnecting", client.id(), failure);
             }
-            if (failure != null || mayReturn || (reason == CloseReason.LOST && mayBeElsewhere(client))) {
-                endIn(graceMs, client, begun, loop, message + " during a reconnect");
-                detectCrash(client, begun);
-            } else if (client.closeAfter(begun)) {
-                clients.release(client, reason, message);
+            if (failure != null || mayReturn) {
+                listener.onMissing(client, absence, graceMs, message + " during a reconnect");
+            } else if (reason == CloseReason.LOST) {
+                listener.onMissing(client, absence, 0, message);
+            } else {
+                clients.close(client, reason, message);
             }
         });
     }
 
-    /** Whether a client has just reconnected while others still do. If that fails, it has as much time as one that has not tried yet. */
-    public boolean isExpected(ConnectionBasedClient client, EventLoop loop) {
-        return clients.reconnects().areExpected() && client.isReconnecting(loop.nowMs());
-    }
-
-    private void endAfter(ConnectionBasedClient client, @Nullable GracePeriod begun, EventLoop loop, String message) {
-        if (begun == null) {
-            return;
+    /** Returns null if the client has another stream or is missing already. Without registrations, it ends at once. */
+    private @Nullable Absence begin(
+            ConnectionBasedClient client,
+            @Nullable ClientStream stream,
+            EventLoop loop,
+            CloseReason reason,
+            String message) {
+        Absence absence = client.loseStream(stream, loop.nowMs());
+        if (absence != null && client.isClosed()) {
+            clients.release(client, reason, message);
+            return null;
         }
-        if (begun.lengthMs() == 0) {
-            clients.release(client, CloseReason.LOST, message);
-            return;
-        }
-        endIn(begun.lengthMs(), client, begun, loop, message);
-    }
-
-    private void endIn(long delayMs, ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
-        client.timer(begun, loop.after(delayMs, () -> {
-            boolean mayHaveMoved = expectsMoves && loop.nowMs() - begun.startMs() - begun.lengthMs() < MAX_EXTENSION_MS;
-            if (!mayBeElsewhere(client) && (mayHaveMoved || isExpected(client, loop))) {
-                endIn(EXTENSION_MS, client, begun, loop, message);
-            } else {
-                end(client, begun, loop, message);
-            }
-        }));
-    }
-
-    /** The time of a client is over. In the minority, it stays until it is found to have crashed. */
-    void end(ConnectionBasedClient client, GracePeriod begun, EventLoop loop, String message) {
-        if (mayBeElsewhere(client)) {
-            begun.isOverdue = true;
-            detectCrash(client, begun);
-            endIn(OVERDUE_CHECK_MS, client, begun, loop, message);
-        } else if (client.closeAfter(begun)) {
-            clients.release(client, CloseReason.LOST, message);
-        }
-    }
-
-    private boolean mayBeElsewhere(ConnectionBasedClient client) {
-        return clients.reconnects().isInMinority()
-                && !client.registrations().stream().allMatch(ClientRegistration::wasReplaced);
+        return absence;
     }
 }

@@ -4,7 +4,6 @@ package io.roster.server.client;
 
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,15 +11,15 @@ import java.util.stream.Stream;
  * Where the program of a client accepts connections, as far as the server has tried. Only a program that has accepted a
  * connection before can be found to have ended: it refuses the next one. Immutable.
  *
- * @param accepted the addresses that have accepted a connection; empty if none has
+ * @param accepted the addresses that have accepted a connection, each with whether it kept that connection open
  */
-public record Reachability(State state, Set<Address> accepted) {
+public record Reachability(State state, Map<Address, Boolean> accepted) {
 
     /** For each state the object without addresses, which most clients share. */
     private static final Map<State, Reachability> EMPTY = Stream.of(State.values())
-            .collect(Collectors.toUnmodifiableMap(state -> state, state -> new Reachability(state, Set.of())));
+            .collect(Collectors.toUnmodifiableMap(state -> state, state -> new Reachability(state, Map.of())));
 
-    static Reachability of(State state, Set<Address> accepted) {
+    static Reachability of(State state, Map<Address, Boolean> accepted) {
         return accepted.isEmpty() ? Objects.requireNonNull(EMPTY.get(state)) : new Reachability(state, accepted);
     }
 
@@ -44,6 +43,6 @@ public record Reachability(State state, Set<Address> accepted) {
 
     /** Whether an address has accepted a connection. */
     public boolean covers(String host, int port) {
-        return !accepted.isEmpty() && accepted.contains(new Address(host, port));
+        return !accepted.isEmpty() && accepted.containsKey(new Address(host, port));
     }
 }

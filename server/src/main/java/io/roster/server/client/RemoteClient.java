@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.client.EvictionRule.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ public final class RemoteClient extends Client {
     private final RemoteClients home;
     private final boolean isLeased;
     private final @Nullable SessionHash session;
+    private volatile String missingProcess = "";
 
     RemoteClient(ClientIdentity identity, RemoteClients home, ClientInfo info, long nowMs) {
         super(identity.id(), info, nowMs);
@@ -34,5 +36,21 @@ public final class RemoteClient extends Client {
     /** The replicas of all clients of the member that this client is connected to. */
     public RemoteClients home() {
         return home;
+    }
+
+    @Override
+    public String process() {
+        String reported = missingProcess;
+        return reported.isEmpty() ? super.process() : reported;
+    }
+
+    /** Applies {@link ClientIdentity#missingProcess}. Returns the absence that begins with this report, or null. */
+    synchronized @Nullable Absence report(String process, long nowMs) {
+        if (process.isEmpty() == missingProcess.isEmpty()) {
+            return null;
+        }
+        missingProcess = process;
+        absence(process.isEmpty() ? null : new Absence(Cause.STREAM_BROKE, nowMs));
+        return absence();
     }
 }

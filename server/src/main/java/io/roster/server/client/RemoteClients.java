@@ -22,12 +22,27 @@ public final class RemoteClients {
     private final Consumer<ClientRegistration> heartbeats;
     private final long connectedAtMs;
 
-    /** Sorted by id, so that all servers remove the clients of a lost one in the same order: see {@link ClientsElsewhere#end}. */
+    /** Sorted by id, so that all servers remove the clients of a lost one in the same order. */
     private final ConcurrentMap<String, RemoteClient> clients = new ConcurrentSkipListMap<>();
 
     private final ConcurrentMap<SessionHash, RemoteClient> sessions = new ConcurrentHashMap<>();
     private final SliceDigests digests = new SliceDigests();
     private volatile boolean isConnected;
+    private volatile @Nullable Loss loss;
+    private volatile GracePeriods.Listener missing = (client, absence, graceMs, message) -> {};
+
+    /**
+     * The loss of the run, as of the cluster's last check. So no time passes while this server is paused.
+     *
+     * @param forMs how long a majority has been without it
+     * @param graceMs how long its clients have to reach another member
+     * @param isOver whether this server has stopped replicating it for good
+     */
+    public record Loss(long forMs, long graceMs, boolean isOver) {
+
+        /** The clients have had all their time, also those with leases. */
+        public static final Loss FINAL = new Loss(Long.MAX_VALUE, 0, true);
+    }
 
     /**
      * @param member the name of the server
@@ -56,6 +71,37 @@ public final class RemoteClients {
 
     public void connected(boolean isNowConnected) {
         isConnected = isNowConnected;
+        if (isNowConnected) {
+            loss = null;
+        }
+    }
+
+    /** Null unless the clients are missing. */
+    public @Nullable Loss loss() {
+        return loss;
+    }
+
+    public void loss(@Nullable Loss present) {
+        loss = present;
+    }
+
+    /** Whether the run has ended, and none of its registrations is left. */
+    public boolean isOver() {
+        Loss present = loss;
+        return present != null && present.isOver() && digests.count() == 0;
+    }
+
+    void listen(GracePeriods.Listener listener) {
+        missing = listener;
+    }
+
+    /** Applies what the member reports of a client that has a registration here. */
+    public void update(RemoteClient client, ClientIdentity reported, long nowMs) {
+        client.inheritPorts(reported.ports());
+        Absence begun = client.report(reported.missingProcess(), nowMs);
+        if (begun != null) {
+            missing.onMissing(client, begun, 0, "");
+        }
     }
 
     /** The client with this identity, created if it does not exist. */
@@ -96,7 +142,7 @@ public final class RemoteClients {
 
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(new ClientIdentity(id, "", false, null, ""), this, info, 0);
+        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), ""), this, info, 0);
     }
 
     /** The client with this id, or null. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import io.roster.server.client.EvictionRule;
+import io.roster.server.client.EvictionRule.Cause;
 import io.roster.server.client.PrincipalQuota;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.CheckedNetworks;
@@ -24,6 +26,7 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a server: one value for each {@link Setting}, all checked by the constructor. Immutable. */
@@ -339,9 +342,26 @@ public final class ServerConfig {
                         values.count(Setting.PROBES_PER_SECOND),
                         ResourceLimits.openProbes(ResourceLimits.openFiles()),
                         values.flag(Setting.CHECK_LOST_CLIENTS),
-                        values.millis(Setting.NACOS_GRACE_PERIOD)),
+                        evictionRule()),
                 values.millis(Setting.SLOW_CONSUMER_TIMEOUT),
                 values.traffic());
+    }
+
+    private EvictionRule evictionRule() {
+        return new EvictionRule(
+                values.millis(Setting.NACOS_GRACE_PERIOD),
+                Map.of(
+                        Cause.STREAM_BROKE, Math.min(outageMs(), values.millis(Setting.MAX_GRACE_PERIOD)),
+                        Cause.MEMBER_LOST, outageMs(Setting.NODE_LOSS_GRACE, Setting.PARTITION_GRACE),
+                        Cause.RESTORED,
+                                Math.min(outageMs(Setting.STARTUP_GRACE), values.millis(Setting.MAX_STARTUP_GRACE))));
+    }
+
+    /** An operator who has shortened a grace period wants early evictions, so no outage prolongs it. */
+    private long outageMs(Setting... graces) {
+        boolean isShortened =
+                Stream.of(graces).anyMatch(grace -> values.millis(grace) < Long.parseLong(grace.defaultValue()));
+        return isShortened ? 0 : limits.selfPreservation().windowMs();
     }
 
     private PrincipalQuota principalQuota() {

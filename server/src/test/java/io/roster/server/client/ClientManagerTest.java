@@ -26,6 +26,7 @@ class ClientManagerTest {
     private final ClientManager clients = new ClientManager(
             3,
             (client, departure) -> released.add(client + " " + departure),
+            (client, absence, graceMs, message) -> {},
             new PauseDetector(List.of(), 0),
             new PrincipalUsages(new PrincipalQuota(1, 2, 100, 100, 100, 100, 1_000)),
             () -> 0);
@@ -200,6 +201,7 @@ class ClientManagerTest {
         ClientManager large = new ClientManager(
                 100_000,
                 (client, departure) -> {},
+                (client, absence, graceMs, message) -> {},
                 new PauseDetector(loops.all(), 10_000),
                 new PrincipalUsages(PrincipalQuota.NONE),
                 loops::nowMs);

@@ -11,6 +11,8 @@ import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.Client;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.EvictionRule;
+import io.roster.server.client.EvictionRule.Verdict;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.EurekaFields;
@@ -251,6 +253,10 @@ final class Explainer {
                     false);
         } else {
             add(Topic.CLIENT, ListingText.CLIENT_CONNECTED.of(), false);
+        }
+        Verdict verdict = newest.verdict();
+        if (verdict != null && verdict.reason() != EvictionRule.Reason.EXPIRED) {
+            add(Topic.CLIENT, VerdictTexts.of(verdict), false);
         }
     }
 

@@ -9,6 +9,7 @@ import io.roster.proto.v1.ProbeResult.Outcome;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.EvictionRule.Verdict;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
@@ -147,10 +148,13 @@ final class StateTexts {
 
     private void addDisconnected(ClaimView claim, List<InstanceState> states) {
         Registration registration = claim.registration();
+        Verdict verdict = claim.verdict();
         if (claim.isHeld()) {
             states.add(state(Kind.KIND_DISCONNECTED, 0, ListingText.EVICTION_SUSPENDED.of()));
         } else if (registration.instance().isPersistent() || claim.silenceMs() != null) {
             return;
+        } else if (verdict != null && (registration.isRemote() || isBeyondUsualGrace(verdict))) {
+            states.add(state(Kind.KIND_DISCONNECTED, 0, VerdictTexts.of(verdict)));
         } else if (registration.client().isClosed()) {
             states.add(state(Kind.KIND_DISCONNECTED, 0, ListingText.CLIENT_MAY_RETURN.of()));
         } else if (registration.isAwaitingReturn()) {
@@ -163,6 +167,13 @@ final class StateTexts {
                 states.add(state(Kind.KIND_DISCONNECTED, starts.ago(lostMs), ListingText.IN_GRACE_PERIOD.of(leftS)));
             }
         }
+    }
+
+    private static boolean isBeyondUsualGrace(Verdict verdict) {
+        return switch (verdict.reason()) {
+            case STARTUP_GRACE, GRACE_PERIOD, NACOS_GRACE -> false;
+            default -> true;
+        };
     }
 
     private void addZeroWeight(ClaimView claim, List<InstanceState> states) {

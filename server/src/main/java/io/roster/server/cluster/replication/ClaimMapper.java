@@ -136,7 +136,9 @@ public final class ClaimMapper {
                 client.getSession().isEmpty()
                         ? null
                         : SessionHash.ofBytes(client.getSession().toByteArray()),
-                client.getApp());
+                client.getApp(),
+                StoredMapper.ports(client.getPortsList()),
+                client.getMissingProcess());
     }
 
     static ReplicatedClient replicated(ClientIdentity client) {
@@ -144,7 +146,9 @@ public final class ClaimMapper {
                 .setId(client.id())
                 .setPrincipal(client.principal())
                 .setLeased(client.isLeased())
-                .setApp(client.app());
+                .setApp(client.app())
+                .addAllPorts(StoredMapper.ports(client.ports()))
+                .setMissingProcess(client.missingProcess());
         if (client.session() != null) {
             message.setSession(ByteString.copyFrom(client.session().bytes()));
         }

@@ -43,7 +43,7 @@ final class HeldCopies {
             }
             if (copy.clients().all().isEmpty()) {
                 copies.remove(copy.epoch());
-                context.clients().elsewhere().end(copy.clients(), context.loop());
+                copy.clients().loss(RemoteClients.Loss.FINAL);
             } else {
                 // Not as lost clients: this server would hold them back once more.
                 copy.replace(List.of(), context.loop());

@@ -7,6 +7,7 @@ import io.roster.proto.cluster.v1.ClientReport;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.server.client.ClientRegistration;
+import io.roster.server.client.Situation;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.Registration;
@@ -223,7 +224,7 @@ final class Link {
         if (wasConnected) {
             // Its clients may have been there until now, and may arrive here before the next check.
             runs.lost().keep();
-            context.clients().reconnects().expectInCluster(true);
+            context.clients().changeSituation(Situation::failingOver);
         }
         if (wasConnected || !firstCopy.isDone()) {
             changedMs = loop.nowMs();

@@ -22,7 +22,7 @@ final class MemberRuns {
     private final EventLoop loop;
     private final Consumer<ClientRegistration> heartbeats;
     private final MovedClients moved;
-    private final LostClients lost;
+    private final LostRuns lost;
 
     /** The registrations of the latest run. */
     private @Nullable Mirror mirror;
@@ -51,7 +51,7 @@ final class MemberRuns {
         this.loop = context.loop();
         this.heartbeats = heartbeats;
         this.moved = new MovedClients(member.name(), heartbeats, context);
-        this.lost = new LostClients(member, context);
+        this.lost = new LostRuns(member, context);
     }
 
     @Nullable
@@ -63,7 +63,7 @@ final class MemberRuns {
         return known;
     }
 
-    LostClients lost() {
+    LostRuns lost() {
         return lost;
     }
 
@@ -134,7 +134,7 @@ final class MemberRuns {
 
     /** Whether clients of the member may still have registrations here. */
     boolean hasClients() {
-        return mirror != null || lost.hasEarlierRuns() || lost.hasLeases();
+        return mirror != null || lost.hasEarlierRuns() || !lost.heldRuns().isEmpty();
     }
 
     /**

@@ -8,7 +8,6 @@ import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.Reconnects;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberInfo;
@@ -102,7 +101,7 @@ public final class Membership {
         this.hasLog = hasLog;
         this.loop = registry.shards().get(0).loop();
         this.startMs = loop.nowMs();
-        this.partition = new Partition(members.self().name(), clients.reconnects(), startMs);
+        this.partition = new Partition(members.self().name(), startMs);
         this.feeds = new Feeds(registry, () -> view.beacon());
         FeedStart start = FeedStart.newBuilder()
                 .setProtocolVersion(ProtocolVersion.NEWEST)
@@ -211,7 +210,7 @@ public final class Membership {
                         .flatMap(link -> link.runs().lost().heldRuns().stream())
                         .map(Mirror::epoch)
                         .toList())
-                .setExpectsReconnects(context.clients().reconnects().areExpectedAfterStart())
+                .setExpectsReconnects(context.clients().situation().isStarting())
                 .addAllForgotten(links.names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
@@ -230,12 +229,7 @@ public final class Membership {
         partition.update(links.present(), size, seesMoves, checkedMs);
 
         links.withFormer().forEach(link -> link.check(seesMoves, links.isConnectedElsewhere(link.member())));
-        context.clients()
-                .gracePeriods()
-                .expectMoves(links.present().stream()
-                        .anyMatch(link -> !link.isCurrent() && links.isConnectedElsewhere(link.member())));
-
-        context.clients().reconnects().expectInCluster(links.withFormer().anyMatch(Link::expectsReconnects));
+        context.clients().changeSituation(former -> partition.situation(former.isStarting(), links));
         links.closeUnneeded();
         pauses.check();
         view = ClusterView.of(newViews(), next, newProblem(), links.present());
@@ -302,9 +296,9 @@ public final class Membership {
         return pauses.isBehind();
     }
 
-    /** See {@link Reconnects#isIsolated}. Any thread. */
+    /** See {@link io.roster.server.client.Situation#isIsolated}. Any thread. */
     public boolean isIsolated() {
-        return context.clients().reconnects().isIsolated();
+        return context.clients().situation().isIsolated();
     }
 
     /** See {@link ClusterView#wallClockMs(long)}. Any thread. */

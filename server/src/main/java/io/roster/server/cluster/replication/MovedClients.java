@@ -60,7 +60,7 @@ final class MovedClients implements Supplier<RemoteClients> {
         if (newer.all().isEmpty() && older.all().isEmpty()) {
             return;
         }
-        context.clients().elsewhere().end(older, loop);
+        older.loss(RemoteClients.Loss.FINAL);
         older = newer;
         newer = create();
     }

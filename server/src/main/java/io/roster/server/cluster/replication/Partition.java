@@ -3,7 +3,7 @@
 package io.roster.server.cluster.replication;
 
 import io.roster.proto.cluster.v1.Beacon;
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.Situation;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -22,21 +22,20 @@ final class Partition {
     private static final long PAUSE_MS = 1_500;
 
     private final String self;
-    private final Reconnects reconnects;
+    private boolean isInMinority;
     private long inMinorityAtMs;
     private long silentUntilMs = Long.MIN_VALUE;
     private long heardAtMs;
     private long updatedAtMs;
 
-    Partition(String self, Reconnects reconnects, long nowMs) {
+    Partition(String self, long nowMs) {
         this.self = self;
-        this.reconnects = reconnects;
         this.updatedAtMs = nowMs;
         this.heardAtMs = nowMs + Link.SILENCE_MS;
     }
 
     /**
-     * Publishes the result to the {@link Reconnects}.
+     * Takes the present state of the links.
      *
      * @param size the number of members that count
      * @param seesMoves whether this server has current lists from a majority
@@ -44,16 +43,27 @@ final class Partition {
     void update(List<Link> links, int size, boolean seesMoves, long nowMs) {
         if (!seesMoves) {
             inMinorityAtMs = nowMs;
-            reconnects.inMinority(true);
+            isInMinority = true;
         } else if (nowMs - inMinorityAtMs >= REJOIN_MS
                 || links.stream().allMatch(link -> link.isCurrent() || link.isDown())) {
-            reconnects.inMinority(false);
+            isInMinority = false;
         }
         if (links.stream().anyMatch(Link::isSilent)) {
             silentUntilMs = nowMs + Link.SILENCE_MS;
         }
-        reconnects.memberSilent(nowMs < silentUntilMs);
         updateIsolation(links, size, nowMs);
+    }
+
+    /** The situation of this server as of the last update. */
+    Situation situation(boolean isStarting, Links links) {
+        return new Situation(
+                isStarting,
+                links.withFormer().anyMatch(Link::expectsReconnects),
+                isInMinority,
+                updatedAtMs - heardAtMs >= ISOLATION_MS,
+                updatedAtMs < silentUntilMs,
+                links.present().stream()
+                        .anyMatch(link -> !link.isCurrent() && links.isConnectedElsewhere(link.member())));
     }
 
     private void updateIsolation(List<Link> links, int size, long nowMs) {
@@ -69,7 +79,6 @@ final class Partition {
             heardAtMs = Math.max(heardAtMs, nowMs);
         }
         updatedAtMs = nowMs;
-        reconnects.isolated(nowMs - heardAtMs >= ISOLATION_MS);
     }
 
     /** The members that are known to receive this server's registrations, directly or through others. */

@@ -148,6 +148,7 @@ public final class FormerClients {
                 .setIndex(index)
                 .setKind(client.isLeased() ? StoredClient.Kind.KIND_IP_PORT : StoredClient.Kind.KIND_CONNECTION)
                 .setClientId(client.id())
+                .addAllPorts(StoredMapper.ports(client.ports()))
                 .setProtocol("cluster");
         if (client.session() != null) {
             stored.setSessionSha256(client.session().hex());

@@ -10,7 +10,7 @@ import io.roster.proto.cluster.v1.LogAnswer;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.Situation;
 import io.roster.server.cluster.member.KnownMembers;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
@@ -20,6 +20,7 @@ import io.roster.server.storage.raft.LogPeers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the calls of the durable log between the members over gRPC. Thread: any. */
@@ -37,12 +38,13 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
     /** Null if this server keeps no durable data. */
     private final @Nullable DurableStore durable;
 
-    private final Reconnects reconnects;
+    private final Supplier<Situation> situation;
     private volatile @Nullable Handler handler;
     private volatile boolean isStopping;
 
-    public LogMembers(KnownMembers known, MemberCalls calls, @Nullable DurableStore durable, Reconnects reconnects) {
-        this.reconnects = reconnects;
+    public LogMembers(
+            KnownMembers known, MemberCalls calls, @Nullable DurableStore durable, Supplier<Situation> situation) {
+        this.situation = situation;
         this.durable = durable;
         this.known = known;
         this.calls = calls;
@@ -89,7 +91,7 @@ public final class LogMembers extends DurableLogGrpc.DurableLogImplBase implemen
 
     @Override
     public boolean isUnreachable() {
-        return reconnects.isIsolated();
+        return situation.get().isIsolated();
     }
 
     @Override

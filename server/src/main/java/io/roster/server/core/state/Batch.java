@@ -181,6 +181,17 @@ final class Batch implements ServiceObserver {
         return claim.instance().isPersistent() ? null : own;
     }
 
+    /** See {@link Registry#onClientChanged}. */
+    void onClientChanged(List<Registration> claims, boolean isSaved) {
+        if (isSaved) {
+            countChange();
+        }
+        claims.forEach(this::reportOwn);
+        if (changed.isEmpty()) {
+            loop.execute(this::end);
+        }
+    }
+
     private void reportOwn(Registration claim) {
         ClaimListener listener = claimListener;
         if (listener != null && claim.isOwn()) {

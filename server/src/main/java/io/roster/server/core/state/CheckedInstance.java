@@ -31,11 +31,6 @@ public record CheckedInstance(Registration claim, @Nullable InstanceOverride ove
         return HealthCheck.of(settings, effective());
     }
 
-    /** See {@link HealthCheck#ofLost}. */
-    public HealthCheck checkIfLost() {
-        return HealthCheck.ofLost(settings, effective());
-    }
-
     private Instance effective() {
         return override == null ? claim.instance() : override.applyTo(claim.instance());
     }

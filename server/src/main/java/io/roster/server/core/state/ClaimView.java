@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.EvictionRule.Verdict;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Health;
 import io.roster.server.core.model.Instance;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param silenceMs the time since its last heartbeat, or null if its client's stream keeps it alive
  * @param override the override of its instance, or null
  * @param drains the own drains of its instance, and the held ones that match it
+ * @param verdict why it stays although its client is missing, or null
  */
 public record ClaimView(
         Registration registration,
@@ -32,7 +34,8 @@ public record ClaimView(
         boolean isHiddenByVip,
         @Nullable Long silenceMs,
         @Nullable InstanceOverride override,
-        List<Drain> drains) {
+        List<Drain> drains,
+        @Nullable Verdict verdict) {
 
     public Health health() {
         return Health.of(registration.instance().isHealthy(), isTimedOut, isFailing);

@@ -46,6 +46,7 @@ final class ClaimViews {
                 service.isHiddenByVip(claim),
                 claim.lease() == null ? null : nowMs - claim.lastHeartbeatMs(),
                 service.controls().overrideOf(claim),
-                service.drainsOf(claim));
+                service.drainsOf(claim),
+                claim.verdict());
     }
 }

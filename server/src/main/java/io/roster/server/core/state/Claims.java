@@ -303,6 +303,7 @@ final class Claims {
                 former.sessionNumber(),
                 stamps.moved(former.stamp()));
         claim.failing(former.isFailing());
+        client.inheritPorts(former.client().reachability().accepted());
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
             return null;
@@ -363,7 +364,7 @@ final class Claims {
         long nowMs = loop.nowMs();
         claim.renew(nowMs);
         claim.client().touch(nowMs);
-        claim.suspicion(Suspicion.NONE);
+        claim.leaseVerdict = null;
         if (claim.isHeld() || claim.hasOverdueLease) {
             // This also sends it again to the members that have ignored it.
             claim.hasOverdueLease = false;
@@ -375,14 +376,20 @@ final class Claims {
         }
     }
 
-    /** The program of an instance whose client is lost has accepted a connection. */
-    void confirmAlive(Registration claim) {
-        claim.renew(loop.nowMs());
+    /** The time since the first call for a claim without a lease. */
+    long evictableForMs(Registration claim) {
+        if (claim.lastHeartbeatMs() == Long.MIN_VALUE) {
+            claim.renew(loop.nowMs());
+        }
+        return loop.nowMs() - claim.lastHeartbeatMs();
     }
 
-    /** The time since {@link #confirmAlive}. */
-    long aliveForMs(Registration claim) {
-        return loop.nowMs() - claim.lastHeartbeatMs();
+    /** Removes a registration whose process has crashed, unless an operator has decided to keep it. */
+    void removeCrashed(Registration claim) {
+        RecentRemovals removals = claim.state().recentRemovals();
+        if (!claim.isHeld() || removals == null || !removals.isKeptByOperator()) {
+            deregister(claim, RemovalReason.CRASHED);
+        }
     }
 
     /**

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The overrides and drains of one service. Each is stored under one key, and applies to the instances that have this key
- * as any of their names, in any spelling. Thread: the shard's loop, except for {@link #has} and {@link #stored}.
+ * as any of their names, in any spelling. Thread: the shard's loop, except for {@link #has}, {@link #stored} and
+ * {@link #overrideOf}.
  */
 final class Controls {
 

@@ -2,11 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.EvictionRule;
+import io.roster.server.client.EvictionRule.Cause;
+import io.roster.server.client.EvictionRule.Kind;
+import io.roster.server.client.EvictionRule.Missing;
+import io.roster.server.client.EvictionRule.Ports;
+import io.roster.server.client.EvictionRule.Reason;
+import io.roster.server.client.EvictionRule.Verdict;
+import io.roster.server.client.Situation;
 import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Lease;
 import io.roster.server.loop.EventLoop;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +34,9 @@ final class Heartbeats {
     /** Heartbeats missing before this moment do not count: the server could not receive them. */
     private long receivingSinceMs;
 
-    private Reconnects reconnects = new Reconnects();
+    private EvictionRule rule = EvictionRule.DEFAULT;
+    private Supplier<Situation> situation = () -> Situation.STARTING;
+    private LeaseProbes probes = (claim, done) -> false;
 
     Heartbeats(EventLoop loop, Claims claims, SelfPreservation selfPreservation) {
         this.loop = loop;
@@ -34,13 +45,15 @@ final class Heartbeats {
         this.receivingSinceMs = loop.nowMs();
     }
 
-    /** Sets when leases do not time out. */
-    void awaitReconnects(Reconnects ofServer) {
-        reconnects = ofServer;
+    /** Sets what decides about missing heartbeats. The results of the probes must arrive on the loop. */
+    void begin(EvictionRule ofServer, Supplier<Situation> present, LeaseProbes leaseProbes) {
+        rule = ofServer;
+        situation = present;
+        probes = leaseProbes;
     }
 
     boolean isInMinority() {
-        return reconnects.isInMinority();
+        return situation.get().isInMinority();
     }
 
     LeasedServices services() {
@@ -67,13 +80,11 @@ final class Heartbeats {
 
     /** The moment before which a health check has nothing to decide. Heartbeats can only move it further. */
     private long dueMs(Registration claim) {
-        if (claim.lease() != null && (claim.isTimedOut() || claim.isHeld() || claim.suspicion() != Suspicion.NONE)) {
+        if (claim.lease() != null && (claim.isTimedOut() || claim.isHeld() || claim.leaseVerdict != null)) {
             return Long.MIN_VALUE;
         }
         long timeoutMs = timeoutMs(claim);
-        return timeoutMs == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : Math.max(claim.lastHeartbeatMs(), receivingSinceMs) + timeoutMs;
+        return timeoutMs == Long.MAX_VALUE ? Long.MAX_VALUE : heardMs(claim) + timeoutMs;
     }
 
     /** The time without a heartbeat after which a health check must decide on a registration. */
@@ -97,65 +108,66 @@ final class Heartbeats {
     }
 
     private void check(Registration claim, boolean isChecked, HealthCheckPolicy policy) {
-        Lease lease = claim.lease();
-        if (lease == null || (claim.isReconnecting() && reconnects.areExpected())) {
+        if (claim.lease() == null) {
             return;
         }
-        long heartbeatMs = claim.lastHeartbeatMs();
-        long silenceMs = loop.nowMs() - Math.max(heartbeatMs, receivingSinceMs);
-        HealthDecision decision = isChecked ? policy.decide(claim.limits(), silenceMs) : HealthDecision.KEEP;
-        if (decision == HealthDecision.KEEP && claim.isHeld()) {
-            claim.state().markTimedOut(claim, false);
-        }
-        if (decision == HealthDecision.KEEP || (decision == HealthDecision.MARK_UNHEALTHY && claim.isTimedOut())) {
+        long heardMs = heardMs(claim);
+        long silenceMs = loop.nowMs() - heardMs;
+        HealthDecision due = isChecked ? policy.decide(claim.limits(), silenceMs) : HealthDecision.KEEP;
+        if (due == HealthDecision.KEEP) {
+            claim.leaseVerdict = null;
+            if (claim.isHeld()) {
+                claim.state().markTimedOut(claim, false);
+            }
             return;
         }
-        lease.lapse();
-        if (claim.lastHeartbeatMs() != heartbeatMs) {
-            return;
-        }
-        boolean mayBeatElsewhere = isInMinority() || reconnects.isMemberSilent();
-        if (mayBeatElsewhere && claim.suspicion() == Suspicion.ALIVE) {
-            // Each check looks for a crash again.
-            claim.suspicion(Suspicion.NONE);
-        }
-        claim.hasOverdueLease |= isInMinority();
-        if ((decision == HealthDecision.REMOVE && !mayBeatElsewhere) || !isAsked(claim)) {
-            lose(claim, decision, silenceMs);
-        }
+        claim.isProbed = claim.isProbed
+                || probes.probe(claim, ports -> {
+                    claim.isProbed = false;
+                    if (claim.state().find(claim.client(), claim.instance().key()) == claim) {
+                        apply(claim, due, ports, heardMs, silenceMs);
+                    }
+                });
+        apply(claim, due, claim.isProbed ? Ports.ACCEPT : Ports.UNKNOWN, heardMs, silenceMs);
     }
 
-    /** Whether a connection shows if the program still runs, or has shown that it does. */
-    private boolean isAsked(Registration claim) {
-        if (claim.suspicion() == Suspicion.NONE && selfPreservation.asks(claim)) {
-            claim.suspicion(Suspicion.ASKED);
-        }
-        return claim.suspicion() == Suspicion.ASKED || claim.suspicion() == Suspicion.ALIVE;
+    private long heardMs(Registration claim) {
+        return Math.max(claim.lastHeartbeatMs(), receivingSinceMs);
     }
 
-    /** The server has connected to an instance whose heartbeats are missing. */
-    void resolve(Registration claim, Finding finding) {
-        if (claim.suspicion() != Suspicion.ASKED) {
+    /** Carries out what the checkers have found due, unless the rule keeps the instance or a heartbeat has arrived. */
+    private void apply(Registration claim, HealthDecision due, Ports ports, long heardMs, long silenceMs) {
+        Missing missing = new Missing(
+                Kind.LEASE,
+                claim.isAwaitingReturn() ? Cause.RESTORED : Cause.NO_HEARTBEAT,
+                silenceMs,
+                claim.limits().shortestMs(),
+                claim.limits().deleteMs(),
+                0,
+                claim.isReconnecting(),
+                /* isReplaced= */ false);
+        Verdict verdict = rule.decide(situation.get(), missing, /* isOutage= */ false, ports, 0);
+        if (verdict.reason().removes() || verdict.reason() == Reason.MINORITY) {
+            Objects.requireNonNull(claim.lease()).lapse();
+        }
+        if (heardMs(claim) != heardMs) {
             return;
         }
-        switch (finding) {
-            case ALIVE -> claim.suspicion(Suspicion.ALIVE);
-            case UNKNOWN -> {
-                claim.suspicion(Suspicion.NO_ANSWER);
-                lose(claim, HealthDecision.MARK_UNHEALTHY, loop.nowMs() - claim.lastHeartbeatMs());
-            }
-            case ENDED -> {
-                log.info(
-                        "instance {} of {} is removed: it sends no heartbeats and does not accept connections",
-                        claim.instance().key(),
-                        claim.service());
-                claims.deregister(claim, RemovalReason.CRASHED);
-            }
+        claim.leaseVerdict = claim.isTimedOut() ? null : verdict;
+        claim.hasOverdueLease |= verdict.reason() == Reason.MINORITY;
+        if (verdict.reason() == Reason.CRASHED) {
+            log.info(
+                    "instance {} of {} has crashed: it sends no heartbeats and refuses connections",
+                    claim.instance().key(),
+                    claim.service());
+            claims.removeCrashed(claim);
+        } else if (verdict.reason() == Reason.EXPIRED && (due == HealthDecision.REMOVE || !claim.isTimedOut())) {
+            lose(claim, due, silenceMs);
         }
     }
 
     private void lose(Registration claim, HealthDecision decision, long silenceMs) {
-        if (isInMinority() || selfPreservation.holdsBack(claim, decision)) {
+        if (selfPreservation.holdsBack(claim, decision)) {
             return;
         }
         log.info(

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.Absence;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientRegistration;
 import io.roster.server.client.ConnectionBasedClient;
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.EvictionRule;
+import io.roster.server.client.EvictionRule.Verdict;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.command.ClientAction;
@@ -15,10 +17,12 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.Health;
+import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.MigrationMarks;
@@ -70,8 +74,12 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether {@link #renewedMs} is the time of a reconnect. */
     private boolean reconnected;
 
-    /** The ordinal of a {@link Suspicion}: there may be millions of registrations. */
-    private byte suspicion;
+    /** The latest decision about its lease; null while heartbeats arrive. */
+    @Nullable
+    Verdict leaseVerdict;
+
+    /** Whether a probe runs because its heartbeats are missing. */
+    boolean isProbed;
 
     /** When this claim got a heartbeat of its own; heartbeats of its stream only renew the shared lease. */
     private long renewedMs = Long.MIN_VALUE;
@@ -107,6 +115,11 @@ public final class Registration extends ClientRegistration implements ClientActi
         this.clientApp = client.info().app();
         InstanceKey sent = sent().key();
         this.otherKeys = withSharedPort(sent.equals(instance.key()) ? List.of() : List.of(sent));
+    }
+
+    /** The registrations of a client, as a copy in no order. Any thread. */
+    public static List<Registration> of(Client client) {
+        return client.registrations().stream().map(Registration.class::cast).toList();
     }
 
     /** The estimated memory that it uses; always the same. */
@@ -255,7 +268,7 @@ public final class Registration extends ClientRegistration implements ClientActi
         }
     }
 
-    /** It continues a registration with another server, or with an earlier run of this one; see {@link Reconnects}. */
+    /** It continues a registration with another server, or with an earlier run of this one. */
     void onReconnect(long nowMs) {
         if (client instanceof ConnectionBasedClient stream) {
             stream.onReconnect(nowMs);
@@ -268,7 +281,7 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether it has a lease whose client has not returned yet, or has not sent heartbeats for long since then. */
     boolean isReconnecting() {
         return lease != null
-                && (lease.isAwaited() || (reconnected && lease.lastHeartbeatMs() - renewedMs < Reconnects.STEADY_MS));
+                && (lease.isAwaited() || (reconnected && lease.lastHeartbeatMs() - renewedMs < EvictionRule.STEADY_MS));
     }
 
     /** When the last heartbeat for this claim came, on the server's monotonic clock. Only for claims with a lease. */
@@ -357,19 +370,23 @@ public final class Registration extends ClientRegistration implements ClientActi
         failing = isFailing;
     }
 
-    /** What the server has done to find out whether the instance still runs. */
-    Suspicion suspicion() {
-        return Suspicion.of(suspicion);
+    /** Why it stays although its client is missing, or null. */
+    @Nullable
+    Verdict verdict() {
+        Absence absence = client.absence();
+        return leaseVerdict != null || absence == null ? leaseVerdict : absence.verdict();
     }
 
-    @SuppressWarnings("EnumOrdinal") // A byte needs less memory than a reference.
-    void suspicion(Suspicion now) {
-        suspicion = (byte) now.ordinal();
+    /** The check with which crash detection probes it. Any thread. */
+    public HealthCheck crashCheck() {
+        InstanceOverride override = state.controls().overrideOf(this);
+        return HealthCheck.ofLost(settings(), override == null ? instance : override.applyTo(instance));
     }
 
-    /** Whether only {@link Reconnects#isInMinority} keeps it. */
+    /** Whether only a network partition keeps it, in which this server is in the minority. */
     public boolean isOverdue() {
-        return hasOverdueLease || (client instanceof ConnectionBasedClient stream && stream.isOverdue());
+        Absence absence = client.absence();
+        return hasOverdueLease || (client instanceof ConnectionBasedClient && absence != null && absence.isOverdue());
     }
 
     @Override

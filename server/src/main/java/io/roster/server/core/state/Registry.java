@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,10 +212,20 @@ public final class Registry {
         ClientEdit.run(this, client, (target, keys) -> target.release(client, keys, reason), () -> {});
     }
 
-    /** Removes some registrations of a client as lost; never refused. */
-    public void releaseLost(Client client, Predicate<Registration> isLost) {
-        ClientEdit.run(
-                this, client, isLost, (target, keys) -> target.release(client, keys, CloseReason.LOST), () -> {});
+    /** Removes some registrations of a missing client; never refused. */
+    public void release(Client client, CloseReason reason, Predicate<Registration> isDue) {
+        ClientEdit.run(this, client, isDue, (target, keys) -> target.release(client, keys, reason), () -> {});
+    }
+
+    /**
+     * Replicates a client's registrations again, because they carry what other members know of the client.
+     *
+     * @param isSaved whether the registry snapshot has the changed fact, too
+     */
+    public void onClientChanged(Client client, boolean isSaved) {
+        Registration.of(client).stream()
+                .collect(Collectors.groupingBy(claim -> shardOf(claim.service())))
+                .forEach((shard, claims) -> shard.loop().execute(() -> shard.onClientChanged(claims, isSaved)));
     }
 
     /**

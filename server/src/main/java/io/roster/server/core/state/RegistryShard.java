@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.EvictionRule;
+import io.roster.server.client.Situation;
 import io.roster.server.client.SliceDigests;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -251,12 +253,10 @@ public final class RegistryShard {
         edit(claim.service(), target -> target.setCheckResult(keyOf(claim), isFailing), ack);
     }
 
-    /**
-     * Applies the result of probing an instance whose client is lost. Has no effect if the client has returned
-     * meanwhile.
-     */
-    public void resolveSuspicion(Registration claim, Finding finding) {
-        edit(claim.service(), target -> target.resolveSuspicion(keyOf(claim), finding), Ack.ignored());
+    /** See {@link Registry#onClientChanged}. */
+    void onClientChanged(List<Registration> claims, boolean isSaved) {
+        assert loop.inLoop();
+        batch.onClientChanged(claims, isSaved);
     }
 
     private static ClaimKey keyOf(Registration claim) {
@@ -290,13 +290,19 @@ public final class RegistryShard {
     /**
      * Ends the restore, before the server accepts clients. Later registrations rank as newer than all restored ones.
      */
-    public void begin(Reconnects reconnects) {
+    public void begin(EvictionRule rule, Supplier<Situation> situation, LeaseProbes probes) {
         assert loop.inLoop();
         state.claims.stamps().begin();
         beforeBegin.forEach(Runnable::run);
         beforeBegin.clear();
         batch.begin();
-        state.heartbeats.awaitReconnects(reconnects);
+        state.heartbeats.begin(
+                rule,
+                situation,
+                (claim, done) -> probes.probe(
+                        claim,
+                        ports -> loop.execute(
+                                () -> edit(claim.service(), target -> done.accept(ports), Ack.ignored()))));
         batch.history().start(System.currentTimeMillis(), loop.wallClockMs());
     }
 
@@ -305,12 +311,6 @@ public final class RegistryShard {
         assert loop.inLoop();
         state.remoteClaims.listen(listener);
         batch.listen(listener);
-    }
-
-    /** Sets the listener that probes the instances of lost clients, to find out whether they are still running. */
-    public void listen(SuspicionListener listener) {
-        assert loop.inLoop();
-        state.selfPreservation.listen(listener);
     }
 
     /**

@@ -213,6 +213,7 @@ final class RemoteClaims {
             if (remote.traffic() != null) {
                 service.setTraffic(former, remote.traffic());
             }
+            home.update((RemoteClient) former.client(), remote.client(), loop.nowMs());
             removeReplaced(former);
             return;
         }
@@ -266,6 +267,7 @@ final class RemoteClaims {
                     remote.sessionNumber(),
                     remote.stamp());
         } while (!claim.client().add(claim, claim.bytes()));
+        home.update((RemoteClient) claim.client(), remote.client(), loop.nowMs());
         claim.timedOut(remote.isTimedOut());
         claim.failing(remote.isFailing());
         if (remote.traffic() != null) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.client.Absence;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
@@ -32,23 +33,10 @@ final class SelfPreservation {
     /** The services that have lost an instance recently. */
     private final Set<ServiceState> services = new LinkedHashSet<>();
 
-    /** Connects to lost instances. */
-    private SuspicionListener suspicions = claim -> false;
-
     SelfPreservation(SelfPreservationLimits limits, RegistryCounters counters, Claims claims) {
         this.limits = limits;
         this.counters = counters;
         this.claims = claims;
-    }
-
-    /** Lets a listener find out from now on whether the programs of lost instances still run. */
-    void listen(SuspicionListener listener) {
-        suspicions = listener;
-    }
-
-    /** Whether the server finds out by a connection if the program of a lost instance still runs. */
-    boolean asks(Registration claim) {
-        return suspicions.onSuspicion(claim);
     }
 
     /** The services that have lost an instance recently. */
@@ -82,9 +70,6 @@ final class SelfPreservation {
         if (!claim.isHeld()) {
             announce(service, removals);
             service.holdRemoval(claim, removals);
-            if (claim.lease() == null && claim.suspicion() == Suspicion.NONE && asks(claim)) {
-                claim.suspicion(Suspicion.ASKED);
-            }
         }
         return true;
     }
@@ -175,37 +160,10 @@ final class SelfPreservation {
         }
     }
 
-    /** Whether an instance stays listed at the end of self-preservation, because its program may still run. */
+    /** Whether an instance stays listed at the end of self-preservation, because its application still runs. */
     private boolean isKept(Registration claim) {
-        if (claim.suspicion().isBeforeLast() && asks(claim)) {
-            claim.suspicion(Suspicion.ASKED_LAST);
-        }
-        return claim.suspicion() == Suspicion.ASKED
-                || claim.suspicion() == Suspicion.ASKED_LAST
-                || (claim.suspicion() == Suspicion.ALIVE_LAST && claims.aliveForMs(claim) < limits.windowMs());
-    }
-
-    /** The server has connected to an instance whose removal is held back. */
-    void resolve(Registration claim, Finding finding) {
-        RecentRemovals removals = claim.state().recentRemovals();
-        boolean isLast = claim.suspicion() == Suspicion.ASKED_LAST;
-        if (removals == null || !claim.isHeld() || (!isLast && claim.suspicion() != Suspicion.ASKED)) {
-            return;
-        }
-        if (finding == Finding.ENDED && !removals.isKeptByOperator()) {
-            log.info(
-                    "instance {} of {} is removed: its client is disconnected, and the instance does not"
-                            + " accept connections",
-                    claim.instance().key(),
-                    claim.service());
-            claims.deregister(claim, RemovalReason.CRASHED);
-        } else if (finding == Finding.ALIVE) {
-            claims.confirmAlive(claim);
-            claim.suspicion(isLast ? Suspicion.ALIVE_LAST : Suspicion.ALIVE);
-        } else {
-            // It goes when self-preservation allows it.
-            claim.suspicion(isLast ? Suspicion.NO_ANSWER_LAST : Suspicion.NO_ANSWER);
-        }
+        Absence absence = claim.client().absence();
+        return absence != null && claims.evictableForMs(claim) < absence.runningMs();
     }
 
     /** Drops the recent losses of a service. */

@@ -234,10 +234,14 @@ final class ServiceEditor implements EditableService {
             if (claim == null) {
                 continue;
             }
-            if (reason != CloseReason.LOST) {
-                shard.claims.deregister(
-                        claim, reason == CloseReason.ENDED ? RemovalReason.CRASHED : RemovalReason.DEREGISTERED);
+            if (reason == CloseReason.GRACEFUL) {
+                shard.claims.deregister(claim);
                 shard.remoteClaims.onReleased(claim);
+            } else if (reason == CloseReason.ENDED) {
+                shard.claims.removeCrashed(claim);
+                if (claim.isOwn()) {
+                    shard.remoteClaims.onReleased(claim);
+                }
             } else if (shard.selfPreservation.holdsBack(claim, HealthDecision.REMOVE)) {
                 shard.heartbeats.services().forget(claim.state());
             } else {
@@ -333,15 +337,6 @@ final class ServiceEditor implements EditableService {
         }
         if (claim.isFailing() != isFailing) {
             claim.state().markFailing(claim, isFailing);
-        }
-    }
-
-    void resolveSuspicion(ClaimKey key, Finding finding) {
-        Registration claim = find(key);
-        if (claim.lease() == null) {
-            shard.selfPreservation.resolve(claim, finding);
-        } else {
-            shard.heartbeats.resolve(claim, finding);
         }
     }
 

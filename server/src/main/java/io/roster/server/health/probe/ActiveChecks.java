@@ -3,23 +3,24 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.ClientManager;
-import io.roster.server.client.CloseReason;
+import io.roster.server.client.EvictionRule.Ports;
+import io.roster.server.client.Reachability.Address;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.CheckFailures;
-import io.roster.server.core.state.CheckListener;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
-import io.roster.server.core.state.SuspicionListener;
 import io.roster.server.health.heartbeat.HealthCheckEnableInterceptor;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
 import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -36,20 +37,18 @@ public final class ActiveChecks {
     private static final int FIRST_CONNECTIONS_PER_SECOND = 500;
 
     private final Registry registry;
-    private final ClientManager clients;
     private final CheckSettings settings;
     private final BooleanSupplier enabled;
     private final AddressDoctor doctor;
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
-    private volatile @Nullable AnsweringPrograms answering;
+    private volatile @Nullable CrashProbes crashProbes;
 
     /**
      * @param enabled whether health checks are switched on
      */
-    public ActiveChecks(Registry registry, ClientManager clients, CheckSettings settings, BooleanSupplier enabled) {
+    public ActiveChecks(Registry registry, CheckSettings settings, BooleanSupplier enabled) {
         this.registry = registry;
-        this.clients = clients;
         this.settings = settings;
         this.enabled = enabled;
         this.doctor = new AddressDoctor(registry);
@@ -74,14 +73,10 @@ public final class ActiveChecks {
                 new HealthCheckEnableInterceptor(enabled),
                 new AllowedAddressInterceptor(registry.limits().checked()),
                 new ResponsibleServerInterceptor(peers)));
-        EventLoop first = registry.shards().get(0).loop();
-        ProgramProbes programs = new ProgramProbes(first, shared);
-        LostInstances lost = new LostInstances(registry.limits().checked(), first, programs, enabled);
         ProbeBudget rate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
         List<ShardChecks> all = new ArrayList<>();
         for (RegistryShard shard : registry.shards()) {
-            FirstConnections connections =
-                    new FirstConnections(shard.loop(), shared, registry.limits().checked(), rate, doctor);
+            FirstConnections connections = new FirstConnections(shard.loop(), shared, registry, rate, doctor);
             ShardChecks checks = new ShardChecks(
                     shard,
                     shared,
@@ -89,29 +84,52 @@ public final class ActiveChecks {
                     settings.isLostAsked() ? connections::onRegistered : claim -> {},
                     new Random(random.nextLong()));
             all.add(checks);
-            shard.loop().run(() -> {
-                if (settings.isLostAsked()) {
-                    shard.listen((SuspicionListener) claim -> lost.onSuspicion(shard, claim));
-                }
-                shard.listen((CheckListener) checks);
-            });
+            shard.loop().run(() -> shard.listen(checks));
         }
         if (settings.isLostAsked()) {
-            clients.gracePeriods().onStreamLost(lost::onStreamLost);
-            answering = new AnsweringPrograms(
-                    registry.limits().checked(), first, programs, settings.nacosGraceMs(), clients.reconnects());
+            crashProbes = new CrashProbes(registry.shards().get(0).loop(), shared, settings);
         }
         shards = List.copyOf(all);
     }
 
-    /** Runs the release of an ended client: at once, or later if its program may still register again. */
-    public void release(Client client, CloseReason reason, Runnable release) {
-        AnsweringPrograms programs = answering;
-        if (programs != null && reason == CloseReason.LOST && isOn()) {
-            programs.release(client, release);
-        } else {
-            release.run();
+    /**
+     * Probes all ports of a missing client.
+     *
+     * @param done gets the result on the first loop
+     * @return false if the client is exempt from crash detection
+     */
+    public boolean probeMissing(Client client, Consumer<Ports> done) {
+        CrashProbes probes = crashProbes;
+        Map<Address, HealthCheck> ports = portsOf(client);
+        if (probes == null || ports.isEmpty()) {
+            return false;
         }
+        probes.probe(client, ports, done);
+        return true;
+    }
+
+    /** Whether crash detection applies to a client. */
+    public boolean canProbe(Client client) {
+        return !portsOf(client).isEmpty();
+    }
+
+    private Map<Address, HealthCheck> portsOf(Client client) {
+        return crashProbes == null || !isOn()
+                ? Map.of()
+                : Objects.requireNonNullElse(
+                        ClientAddresses.of(client, registry.limits().checked()), Map.of());
+    }
+
+    /** See {@link io.roster.server.core.state.LeaseProbes}. */
+    public boolean probeLease(Registration claim, Consumer<Ports> done) {
+        CrashProbes probes = crashProbes;
+        InstanceKey key = claim.instance().key();
+        HealthCheck check = claim.crashCheck();
+        if (probes == null || !check.isSome() || !claim.client().reachability().covers(key.ip(), check.portOf(key))) {
+            return false;
+        }
+        probes.probe(claim.client(), Map.of(new Address(key.ip(), check.portOf(key)), check), done);
+        return true;
     }
 
     /** The health checks of a service as this server sees them, sorted by instance. */

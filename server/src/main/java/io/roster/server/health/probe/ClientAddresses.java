@@ -34,9 +34,9 @@ final class ClientAddresses {
                 continue;
             }
             InstanceKey key = claim.instance().key();
-            HealthCheck check = HealthCheck.ofLost(claim.settings(), claim.instance());
-            if (checks.putIfAbsent(new Address(key.ip(), check.portOf(key)), check) == null
-                    && (checks.size() > MOST || !check.isSome() || !networks.allows(key.ip()))) {
+            HealthCheck check = claim.crashCheck();
+            boolean isNew = checks.putIfAbsent(new Address(key.ip(), check.portOf(key)), check) == null;
+            if (!check.isSome() || (isNew && (checks.size() > MOST || !networks.allows(key.ip())))) {
                 return null;
             }
         }

@@ -6,14 +6,13 @@ import io.roster.server.client.Client;
 import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.client.Reachability;
 import io.roster.server.client.Reachability.Address;
-import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.state.Registration;
+import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ final class FirstConnections {
 
     private final EventLoop loop;
     private final CheckContext context;
-    private final CheckedNetworks networks;
+    private final Registry registry;
     private final AddressDoctor doctor;
 
     /** Its rate is low: nothing is urgent, and a server may start with a million clients. */
@@ -47,12 +46,11 @@ final class FirstConnections {
 
     private boolean isRunning;
 
-    FirstConnections(
-            EventLoop loop, CheckContext context, CheckedNetworks networks, ProbeBudget rate, AddressDoctor doctor) {
+    FirstConnections(EventLoop loop, CheckContext context, Registry registry, ProbeBudget rate, AddressDoctor doctor) {
         this.doctor = doctor;
         this.loop = loop;
         this.context = context;
-        this.networks = networks;
+        this.registry = registry;
         this.rate = rate;
     }
 
@@ -63,7 +61,7 @@ final class FirstConnections {
         if (known.state() == Reachability.State.TESTING
                 || known.state() == Reachability.State.UNKNOWN
                 || claim.instance().isPersistent()
-                || isCovered(known, claim)
+                || (known.state() == Reachability.State.KNOWN && isCovered(known, claim))
                 || (client instanceof IpPortBasedClient address && !address.isEphemeral())) {
             return;
         }
@@ -74,8 +72,7 @@ final class FirstConnections {
 
     private static boolean isCovered(Reachability known, Registration claim) {
         InstanceKey key = claim.instance().key();
-        return known.covers(
-                key.ip(), HealthCheck.ofLost(claim.settings(), claim.instance()).portOf(key));
+        return known.covers(key.ip(), claim.crashCheck().portOf(key));
     }
 
     private void plan(Client client, int attempt) {
@@ -115,36 +112,45 @@ final class FirstConnections {
         if (attempt == 0) {
             doctor.compare(client);
         }
-        Map<Address, HealthCheck> addresses = ClientAddresses.of(client, networks);
+        Map<Address, HealthCheck> addresses =
+                ClientAddresses.of(client, registry.limits().checked());
         if (addresses == null) {
-            client.reachability(Reachability.State.UNKNOWN, Set.of());
+            client.reachability(Reachability.State.UNKNOWN, Map.of());
             return;
         }
         if (addresses.isEmpty()) {
-            client.reachability(Reachability.State.UNTESTED, Set.of());
+            client.reachability(Reachability.State.UNTESTED, Map.of());
             return;
         }
         AtomicInteger missing = new AtomicInteger(addresses.size());
         Map<Address, ProbeResult.Outcome> unanswered = new ConcurrentHashMap<>();
+        Map<Address, Boolean> keepOpen = new ConcurrentHashMap<>();
         addresses.forEach((address, check) -> context.probeOnce(address.host(), address.port(), check, result -> {
+            keepOpen.put(
+                    address,
+                    !result.isDropped() || client.reachability().accepted().getOrDefault(address, false));
             if (!result.isAnswered()) {
                 unanswered.put(address, result.outcome());
             }
             if (missing.decrementAndGet() == 0) {
-                onResults(client, attempt, addresses.keySet(), unanswered.isEmpty());
+                onResults(client, attempt, keepOpen, unanswered.isEmpty());
                 unanswered.values().removeIf(ProbeResult.Outcome.NOT_RUN::equals);
                 var unused = doctor.onResults(client, unanswered.keySet(), attempt == 1);
             }
         }));
     }
 
-    private void onResults(Client client, int attempt, Set<Address> addresses, boolean areReachable) {
+    private void onResults(Client client, int attempt, Map<Address, Boolean> ports, boolean areReachable) {
         if (areReachable) {
-            client.reachability(Reachability.State.KNOWN, Set.copyOf(addresses));
+            boolean isNews = !ports.equals(client.reachability().accepted());
+            client.reachability(Reachability.State.KNOWN, Map.copyOf(ports));
+            if (isNews) {
+                registry.onClientChanged(client, /* isSaved= */ true);
+            }
         } else if (attempt + 1 < waiting.size()) {
             loop.run(() -> plan(client, attempt + 1));
         } else {
-            client.reachability(Reachability.State.UNKNOWN, Set.of());
+            client.reachability(Reachability.State.UNKNOWN, Map.of());
         }
     }
 }

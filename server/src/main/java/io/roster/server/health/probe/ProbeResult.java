@@ -7,8 +7,13 @@ package io.roster.server.health.probe;
  *
  * @param detail the status or the error, for people; nothing that the instance has sent
  * @param tookMs the time until the result
+ * @param isDropped whether the connection was accepted and closed without any data, as by a proxy without its application
  */
-public record ProbeResult(Outcome outcome, String detail, long tookMs) {
+public record ProbeResult(Outcome outcome, String detail, long tookMs, boolean isDropped) {
+
+    public ProbeResult(Outcome outcome, String detail, long tookMs) {
+        this(outcome, detail, tookMs, false);
+    }
 
     /** The kind of a result. */
     public enum Outcome {

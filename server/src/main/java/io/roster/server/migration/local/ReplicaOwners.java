@@ -13,7 +13,6 @@ import io.roster.server.migration.source.SourceLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The clients that own the replicas on this server. There are several, because each client has limits. Thread: any. */
@@ -30,7 +29,7 @@ public final class ReplicaOwners {
         for (int i = 0; i < COUNT; i++) {
             ConnectionBasedClient client = new ConnectionBasedClient("move-" + run + '-' + i, info, nowMs);
             // Its instances are not those of one program, so connections to them would say nothing.
-            client.reachability(Reachability.State.UNKNOWN, Set.of());
+            client.reachability(Reachability.State.UNKNOWN, Map.of());
             all.add(client);
         }
     }

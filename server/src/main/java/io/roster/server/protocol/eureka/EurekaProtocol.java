@@ -76,7 +76,7 @@ public final class EurekaProtocol implements Feature {
                 registrations,
                 new AddressConflicts(registry, registrations),
                 deregistrations,
-                clients.reconnects());
+                clients::situation);
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(new PollingClients(registry, namespace)::delayOf);
         startupGrace.awaitLateClients(RETURN_MS);

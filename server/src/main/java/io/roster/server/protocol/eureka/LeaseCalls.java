@@ -5,7 +5,7 @@ package io.roster.server.protocol.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
-import io.roster.server.client.Reconnects;
+import io.roster.server.client.Situation;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.Instance;
@@ -21,6 +21,7 @@ import io.roster.server.transport.http.HttpError;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The requests with which an application registers its instance, renews its lease and cancels it. Thread: any. */
 record LeaseCalls(
@@ -30,7 +31,7 @@ record LeaseCalls(
         EurekaRegistrations registrations,
         AddressConflicts conflicts,
         Deregistrations deregistrations,
-        Reconnects reconnects) {
+        Supplier<Situation> situation) {
 
     /** The time of the client's latest change in a request, or 0. */
     static long changedAtMs(Exchange exchange) {
@@ -72,7 +73,7 @@ record LeaseCalls(
                     if (needsRegistration(found)) {
                         throw registerAgain(id);
                     }
-                    reconnects.redirectHeartbeat();
+                    situation.get().redirectHeartbeat();
                     // Spring's client takes any body for a failure.
                     exchange.empty(200);
                 });

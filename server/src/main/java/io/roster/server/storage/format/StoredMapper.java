@@ -11,9 +11,11 @@ import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredMetadata;
 import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredOverride;
+import io.roster.proto.storage.v1.StoredPort;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.proto.storage.v1.StoredSettings;
+import io.roster.server.client.Reachability;
 import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
@@ -24,8 +26,10 @@ import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -225,5 +229,22 @@ public final class StoredMapper {
                         Set.copyOf(stored.getWrittenList()),
                         Set.copyOf(stored.getCopiedList()),
                         stored.getDisabledInSource()));
+    }
+
+    public static List<StoredPort> ports(Map<Reachability.Address, Boolean> ports) {
+        List<StoredPort> stored = new ArrayList<>(ports.size());
+        ports.forEach((address, keepsOpen) -> stored.add(StoredPort.newBuilder()
+                .setHost(address.host())
+                .setPort(address.port())
+                .setKeepsOpen(keepsOpen)
+                .build()));
+        return stored;
+    }
+
+    public static Map<Reachability.Address, Boolean> ports(List<StoredPort> stored) {
+        Map<Reachability.Address, Boolean> ports = new HashMap<>();
+        stored.forEach(
+                each -> ports.put(new Reachability.Address(each.getHost(), each.getPort()), each.getKeepsOpen()));
+        return Map.copyOf(ports);
     }
 }

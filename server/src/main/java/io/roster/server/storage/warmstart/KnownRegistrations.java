@@ -6,6 +6,7 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClaim;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredKey;
+import io.roster.proto.storage.v1.StoredPort;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.format.StoredMapper;
@@ -31,6 +32,9 @@ final class KnownRegistrations {
     /** The registrations that were not found in the file yet. */
     private final Map<ServiceName, Map<Key, Known>> missing = new LinkedHashMap<>();
 
+    /** The clients as the other members know them, by ID. */
+    private final Map<String, StoredClient> knownClients = new HashMap<>();
+
     private record Key(String clientId, StoredKey instance) {}
 
     private record Known(StoredClient client, StoredClaim claim, boolean isFailing) {
@@ -53,6 +57,7 @@ final class KnownRegistrations {
         for (Record record : known) {
             if (record.hasClient()) {
                 clients.put(record.getClient().getIndex(), record.getClient());
+                knownClients.put(record.getClient().getClientId(), record.getClient());
             } else {
                 StoredService service = record.getService();
                 Set<StoredKey> failing = Set.copyOf(service.getFailingList());
@@ -73,7 +78,15 @@ final class KnownRegistrations {
     /** Corrects a record of the file. */
     void accept(Record stored) {
         if (stored.hasClient()) {
-            idsInFile.put(stored.getClient().getIndex(), stored.getClient().getClientId());
+            StoredClient client = stored.getClient();
+            idsInFile.put(client.getIndex(), client.getClientId());
+            // The file may have been written before the client's first probe.
+            List<StoredPort> ports =
+                    knownClients.getOrDefault(client.getClientId(), client).getPortsList();
+            target.accept(Record.newBuilder()
+                    .setClient(client.toBuilder().addAllPorts(ports))
+                    .build());
+            return;
         }
         target.accept(
                 stored.getService().getClaimsCount() > 0

@@ -65,6 +65,7 @@ final class RecordWriter {
                 .setApp(info.app())
                 .setSdk(info.sdk())
                 .putAllLabels(info.labels())
+                .addAllPorts(StoredMapper.ports(client.reachability().accepted()))
                 .setConnectedAtMs(info.connectedAtMs());
         if (client instanceof ConnectionBasedClient stream) {
             stored.setKind(StoredClient.Kind.KIND_CONNECTION).setGracePeriodMs(stream.gracePeriodMs());

@@ -13,9 +13,9 @@ import io.roster.proto.storage.v1.StoredSettings;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
+import io.roster.server.client.CloseReason;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.client.RestoredClients;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DrainCommand;
@@ -77,7 +77,7 @@ final class WarmStart {
     private final DurableCommands durable;
     private final Limits limits;
     private final Limits savedLimits;
-    private final RestoredClients restored;
+    private final ClientManager clients;
     private final EventLoop loop;
     private final Map<Integer, Client> clientsByIndex = new HashMap<>();
     private final Semaphore running = new Semaphore(RUNNING);
@@ -96,7 +96,7 @@ final class WarmStart {
         this.durable = durable;
         this.limits = registry.limits();
         this.savedLimits = limits.withLengths(Integer.MAX_VALUE);
-        this.restored = new RestoredClients(clients);
+        this.clients = clients;
         this.loop = loop;
     }
 
@@ -126,8 +126,8 @@ final class WarmStart {
             shard.loop().execute(() -> shard.failures().addEphemeral(failure));
         }
         for (Client client : clientsByIndex.values()) {
-            if (client instanceof ConnectionBasedClient stream) {
-                restored.awaitReturn(stream, loop.nowMs());
+            if (client instanceof ConnectionBasedClient && client.registrationCount() == 0) {
+                clients.close(client, CloseReason.LOST, "it had no registrations before the restart of the server");
             }
         }
         if (services > 0) {
@@ -164,6 +164,7 @@ final class WarmStart {
         if (client == null) {
             refused.incrementAndGet();
         } else {
+            client.inheritPorts(StoredMapper.ports(stored.getPortsList()));
             clientsByIndex.put(stored.getIndex(), client);
         }
     }
@@ -173,14 +174,14 @@ final class WarmStart {
         if (!IpPortBasedClient.isIdOfEphemeral(id)) {
             throw new IllegalArgumentException("id of a client with heartbeats: " + id + " (expected: ip:port#true)");
         }
-        return restored.ipPort(id, info, loop.nowMs());
+        return clients.restoredIpPort(id, info, loop.nowMs());
     }
 
     private @Nullable Client stream(StoredClient stored, ClientInfo info) {
         SessionHash session = stored.getSessionSha256().isEmpty() ? null : new SessionHash(stored.getSessionSha256());
         ConnectionBasedClient client = ConnectionBasedClient.restored(
                 stored.getClientId(), info, loop.nowMs(), session, Math.max(0, stored.getGracePeriodMs()));
-        return restored.add(client) ? client : null;
+        return clients.restore(client) ? client : null;
     }
 
     private void service(StoredService stored) {

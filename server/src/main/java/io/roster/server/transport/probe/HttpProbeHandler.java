@@ -98,12 +98,12 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        probe.end(Outcome.FAILED, "the instance closed the connection without a response");
+        probe.endDropped("the instance closed the connection without a response");
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        probe.end(Outcome.FAILED, "the connection failed: " + failure.getClass().getSimpleName());
+        probe.endDropped("the connection failed: " + failure.getClass().getSimpleName());
         context.close();
     }
 }

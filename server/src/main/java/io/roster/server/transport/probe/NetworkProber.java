@@ -8,7 +8,6 @@ import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -51,8 +50,6 @@ public final class NetworkProber implements Prober, AutoCloseable {
     /** Resolving a name blocks. Further host names are not checked this time. */
     private static final Purpose NAMES = new Purpose("resolver", "host names", 4, 100);
 
-    private static final ChannelHandler NOTHING = new Ignored();
-
     private final NettyEventLoops loops;
     private final CheckedNetworks networks;
 
@@ -60,9 +57,6 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     /** Created at the first use, because it takes long. */
     private final Map<HealthCheck.Type, SslContext> tlsByType = new ConcurrentHashMap<>();
-
-    @ChannelHandler.Sharable
-    private static final class Ignored extends ChannelInboundHandlerAdapter {}
 
     /**
      * @param networks the addresses to which connections are allowed; host names are checked when they are resolved
@@ -108,11 +102,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
             EventLoopGroup loop = loops.current();
             switch (probe.check().type()) {
                 case NONE -> probe.end(Outcome.NOT_RUN, "there is no health check");
-                case TCP ->
-                    open(probe, loop, NOTHING).addListener(opened -> {
-                        probe.end(Outcome.PASSED, "connected");
-                        ((ChannelFuture) opened).channel().close();
-                    });
+                case TCP -> open(probe, loop, new TcpProbeHandler(probe));
                 case HTTP, HTTPS -> request(probe, loop);
                 case GRPC -> GrpcProbe.start(probe, newChannel(probe, loop).usePlaintext());
                 case GRPCS -> GrpcProbe.start(probe, newChannel(probe, loop).sslContext(tls(HealthCheck.Type.GRPCS)));

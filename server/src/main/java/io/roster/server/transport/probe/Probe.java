@@ -65,6 +65,19 @@ final class Probe {
         }
     }
 
+    /** The instance has accepted the connection, and closed it without a response. */
+    void endDropped(String detail) {
+        if (isDone.compareAndSet(false, true)) {
+            Outcome outcome = check.type() == HealthCheck.Type.TCP ? Outcome.PASSED : Outcome.FAILED;
+            done.accept(new ProbeResult(outcome, detail, tookMs(), true));
+        }
+    }
+
+    /** Whether it is part of crash detection, which must know if the connection stays open. */
+    boolean watchesConnection() {
+        return closing == Closing.NORMAL;
+    }
+
     /** The timeout has passed. */
     void endLate() {
         end(Outcome.NO_ANSWER, "no response within " + check.timeoutMs() + " ms");
@@ -80,10 +93,7 @@ final class Probe {
         } else if (reason.contains("error(-111)") || reason.contains("refused")) {
             end(Outcome.REFUSED, "connection refused");
         } else if (reason.contains("error(-104)") || reason.contains("reset")) {
-            // The instance has accepted the connection and closed it at once.
-            end(
-                    check.type() == HealthCheck.Type.TCP ? Outcome.PASSED : Outcome.FAILED,
-                    "the connection was accepted, then reset");
+            endDropped("the connection was accepted, then reset");
         } else if (OWN_FAULTS.matcher(reason).find()) {
             end(
                     Outcome.NOT_RUN,

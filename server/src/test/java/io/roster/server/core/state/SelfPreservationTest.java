@@ -63,17 +63,6 @@ class SelfPreservationTest {
     }
 
     @Test
-    void instancesStayWhileTheServerConnectsToThem() {
-        node.registry()
-                .shards()
-                .forEach(shard -> shard.loop().execute(() -> shard.listen((SuspicionListener) claim -> true)));
-        providers(20);
-        lose(0, 20);
-        node.advance(50_000);
-        assertThat(node.list(ORDERS)).hasSize(10);
-    }
-
-    @Test
     void disconnectsAndDeregistrationsLowerTheExpectedNumber() {
         providers(24);
         lose(0, 2);

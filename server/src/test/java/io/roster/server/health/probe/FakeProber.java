@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Answers for instances as the test decides. An instance without an answer takes the whole timeout. */
-final class FakeProber implements Prober {
+public final class FakeProber implements Prober {
 
     private final TestNode node;
     private final Map<String, Outcome> outcomes = new HashMap<>();
@@ -25,23 +25,23 @@ final class FakeProber implements Prober {
     private final Set<Closing> closings = EnumSet.noneOf(Closing.class);
     private Outcome others = Outcome.PASSED;
 
-    FakeProber(TestNode node) {
+    public FakeProber(TestNode node) {
         this.node = node;
     }
 
     /** Starts the health checks of the node; they connect through this object. */
-    void start(CommandExecutor executor, CheckPeers peers) {
+    public void start(CommandExecutor executor, CheckPeers peers) {
         node.node().activeChecks().start(this, executor, peers, new Random(1));
         node.settle();
     }
 
     /** What an address answers from now on. */
-    void answers(String address, Outcome outcome) {
+    public void answers(String address, Outcome outcome) {
         outcomes.put(address, outcome);
     }
 
     /** What all addresses answer from now on. */
-    void allAnswer(Outcome outcome) {
+    public void allAnswer(Outcome outcome) {
         outcomes.clear();
         others = outcome;
     }

@@ -155,7 +155,7 @@ class LostClientsTest {
         node.advance(10_000);
         prober.probes();
         node.advance(19_000);
-        assertThat(prober.probes()).hasSize(1);
+        assertThat(prober.probes()).as("one at each check").hasSize(3);
         assertThat(node.list("orders")).containsExactly(A);
         node.advance(1_100);
         assertThat(node.list("orders")).isEmpty();
@@ -188,17 +188,20 @@ class LostClientsTest {
     }
 
     @Test
-    void ifManyClientsAreLostAFewAreAskedFirst() {
-        List<StreamClient> clients = many(1_000, 5_000);
-        prober.allAnswer(Outcome.NO_ANSWER);
+    void oneCrashAmongThousandsOfMissingClientsIsFoundAtALimitedRate() {
+        List<StreamClient> clients = many(3_000, 5_000);
+        node.advance(5_000);
+        prober.probes();
+        prober.answers("10.0.11.249:80", Outcome.REFUSED);
         clients.forEach(StreamClient::losesStream);
-        node.advance(4_000);
-        assertThat(prober.probes()).hasSize(20);
-        assertThat(node.list("orders")).hasSize(1_000);
+        node.advance(900);
+        assertThat(prober.probes()).hasSize(1_000);
+        node.advance(2_000);
+        assertThat(node.list("orders")).hasSize(2_999);
     }
 
     @Test
-    void ifThoseHaveEndedTheOthersAreAskedToo() {
+    void aThousandCrashesAreFoundAtOnce() {
         List<StreamClient> clients = many(1_000, 5_000);
         prober.allAnswer(Outcome.REFUSED);
         clients.forEach(StreamClient::losesStream);
@@ -210,7 +213,7 @@ class LostClientsTest {
     void selfPreservationDoesNotKeepCrashedPrograms() {
         List<StreamClient> clients = many(20, 0);
         prober.allAnswer(Outcome.REFUSED);
-        clients.forEach(StreamClient::disconnects);
+        clients.forEach(StreamClient::losesStream);
         node.advance(100);
         assertThat(node.list("orders")).isEmpty();
     }
@@ -220,7 +223,7 @@ class LostClientsTest {
     void selfPreservationEndsLittleByLittleIfNoProgramAnswers() {
         List<StreamClient> clients = many(100, 0);
         prober.allAnswer(Outcome.NO_ANSWER);
-        clients.forEach(StreamClient::disconnects);
+        clients.forEach(StreamClient::losesStream);
         node.advance(1);
         List<Integer> sizes = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -238,7 +241,7 @@ class LostClientsTest {
     @Test
     void noLivingProgramIsRemovedBeforeSelfPreservationEnds() {
         List<StreamClient> clients = many(200, 0);
-        clients.forEach(StreamClient::disconnects);
+        clients.forEach(StreamClient::losesStream);
         node.advance(59_000);
         assertThat(node.list("orders")).hasSize(100);
     }
@@ -246,7 +249,7 @@ class LostClientsTest {
     @Test
     void selfPreservationKeepsProgramsThatAcceptConnectionsForOneMoreWindow() {
         List<StreamClient> clients = many(20, 0);
-        clients.forEach(StreamClient::disconnects);
+        clients.forEach(StreamClient::losesStream);
         node.advance(60_000);
         assertThat(node.list("orders")).hasSize(10);
         node.advance(70_000);
@@ -281,7 +284,7 @@ class LostClientsTest {
     /** The Python client registers again up to 30 s after it has connected. */
     @Test
     void aLostNacosClientStaysFor40SecondsWhileItsProgramAnswers() {
-        nacos().disconnects();
+        nacos().losesStream();
 
         node.advance(39_900);
         assertThat(node.list("orders")).containsExactly(A);
@@ -292,7 +295,7 @@ class LostClientsTest {
     @ParameterizedTest
     @CsvSource({"REFUSED, 0, 40", "NO_ANSWER, 0, 3100", "REFUSED, 10000, 3100"})
     void itIsRemovedWhenItsProgramDoesNotAnswer(Outcome outcome, long livesMs, long withinMs) {
-        nacos().disconnects();
+        nacos().losesStream();
         node.advance(livesMs);
         prober.answers(A, outcome);
 
@@ -303,7 +306,7 @@ class LostClientsTest {
 
     @Test
     void whatItsProgramDoesOnItsNextConnectionCounts() {
-        nacos().disconnects();
+        nacos().losesStream();
         node.advance(5_000);
 
         nacos().deregisters("orders", A);
@@ -325,7 +328,7 @@ class LostClientsTest {
     void selfPreservationLastsForItsWholeWindow(int size) {
         List<StreamClient> clients = many(size, 0);
         prober.allAnswer(Outcome.NO_ANSWER);
-        clients.forEach(StreamClient::disconnects);
+        clients.forEach(StreamClient::losesStream);
 
         node.advance(30_000);
         assertThat(node.list("orders")).hasSizeGreaterThanOrEqualTo(size / 4);

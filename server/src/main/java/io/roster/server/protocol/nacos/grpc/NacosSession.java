@@ -309,7 +309,7 @@ final class NacosSession implements OutboundStream {
         if (!isReplaced && logins.mayHaveLoggedIn(parts.access().anonymous(), nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat its anonymous requests with its login");
         }
-        if (parts.clients().reconnects().isIsolated() && !isReplaced && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
+        if (parts.clients().situation().isIsolated() && !isReplaced && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
             // It tries the next address of its list, and comes back here if no other member responds.
             askToReconnect(null, leavingMs(), "most members cannot reach this server");
         }

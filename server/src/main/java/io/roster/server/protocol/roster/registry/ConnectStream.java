@@ -271,7 +271,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         parts.endings().onEnd(process, ending(hasLeft));
         // A client that has found another member closes this stream in order, but that member may be unreachable.
         boolean mayHaveMoved = (toldQuorum == Quorum.LOST || isAskedToLeave.get())
-                && parts.clients().reconnects().isInMinority();
+                && parts.clients().situation().isInMinority();
         if (client != null && hasLeft && !mayHaveMoved) {
             parts.clients().onStreamClosed(client, this, message);
         } else if (client != null) {

@@ -14,6 +14,7 @@ import io.roster.server.admin.api.ServerIdentity;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientStream;
 import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.EvictionRule;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.SessionHash;
 import io.roster.server.core.model.HeartbeatLimits;
@@ -270,6 +271,8 @@ final class Handshake {
             Fanout fanout,
             GrpcOutboundStream out,
             ReplyWriter replies) {
+        client.fixGracePeriod(
+                hello.getGracePeriodIsFixed() || hello.getGracePeriodMs() != EvictionRule.DEFAULT_GRACE_MS);
         out.send(ServerMessage.newBuilder().setWelcome(welcome).build());
         replies.ok(requestId, 0);
         StreamRegistrations registrations = isConnectionBased()

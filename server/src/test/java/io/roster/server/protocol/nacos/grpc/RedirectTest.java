@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.client.Situation;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
@@ -37,7 +38,8 @@ class RedirectTest {
     @ValueSource(strings = {JAVA, GO, "Nacos-Python-Client:v3.2.0", "Nacos-Rust-Client:0.8.0", ""})
     void anIsolatedMemberSendsAClientAwayAndKeepsItsInstanceIfItReturns(String version) {
         otherMember = MemberView.State.LOST;
-        server.clients.reconnects().isolated(true);
+        server.clients.changeSituation(
+                former -> new Situation(former.isStarting(), false, false, /* isIsolated= */ true, false, false));
         NacosWireServer.Client client = server.client(version);
         client.register("orders", "127.0.0.9");
         server.loops.advance(19_000);

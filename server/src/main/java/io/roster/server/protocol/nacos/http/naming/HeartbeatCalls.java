@@ -103,7 +103,7 @@ final class HeartbeatCalls {
             }
             // Clients in other languages may pass an error on to their application.
             if (intervalMs != null && exchange.agent().startsWith("Nacos-Java-Client")) {
-                clients.reconnects().redirectHeartbeat();
+                clients.situation().redirectHeartbeat();
             }
             exchange.json(
                     200,

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.replication;
 
+import io.roster.server.client.RemoteClients.Loss;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.text.Loggers;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Ends the clients of a member that have not connected again in time after the member was lost or has restarted. Confined to
- * the link's loop.
+ * Measures how long the runs of a member have been lost, for the eviction rule. Confined to the link's loop.
  */
-final class LostClients {
+final class LostRuns {
 
-    private static final Logger log = Loggers.of(LostClients.class);
+    private static final Logger log = Loggers.of(LostRuns.class);
 
     /** While so many registrations move to other members within this time, the remaining clients are probably on their way, too. */
     private static final int MANY = 1_000;
@@ -36,8 +35,8 @@ final class LostClients {
     /** Earlier runs of the member, whose clients may still come back, and when each of them was lost. */
     private final Map<Mirror, Long> earlier = new LinkedHashMap<>();
 
-    private final List<EndingRun> ending = new ArrayList<>();
-    private final List<Mirror> ended = new ArrayList<>();
+    /** The same for runs whose grace period is over, and that still have registrations. */
+    private final Map<Mirror, Long> ended = new LinkedHashMap<>();
 
     /** Since when the member has counted as lost. */
     private long lostMs;
@@ -53,7 +52,7 @@ final class LostClients {
 
     private long movingUntilMs = Long.MIN_VALUE;
 
-    LostClients(Member member, LinkContext context) {
+    LostRuns(Member member, LinkContext context) {
         this.member = member;
         this.context = context;
         this.loop = context.loop();
@@ -73,17 +72,19 @@ final class LostClients {
     /** The same for the clients of earlier runs. */
     void keepEarlierRuns() {
         earlier.replaceAll((run, sinceMs) -> loop.nowMs());
-        ending.forEach(EndingRun::keep);
+        ended.replaceAll((run, sinceMs) -> loop.nowMs());
     }
 
     /** A run has sent all its registrations. If it had counted as lost, it knows better which of its leases are left. */
     void onComplete(long epoch) {
-        ending.stream().filter(run -> run.epoch() == epoch).forEach(EndingRun::end);
+        ended.keySet().stream()
+                .filter(run -> run.epoch() == epoch)
+                .forEach(run -> run.clients().loss(Loss.FINAL));
     }
 
-    /** The ended runs that still have registrations: self-preservation holds them back, or their leases last. */
+    /** The ended runs that still have registrations: the eviction rule or self-preservation keeps them. */
     List<Mirror> heldRuns() {
-        return List.copyOf(ended);
+        return List.copyOf(ended.keySet());
     }
 
     /**
@@ -113,42 +114,33 @@ final class LostClients {
         return hasEnded;
     }
 
-    /** Whether instances still have time for a heartbeat, although the grace period of their run is over. */
-    boolean hasLeases() {
-        return !ending.isEmpty();
-    }
-
     boolean hasEarlierRuns() {
         return !earlier.isEmpty();
     }
 
     /**
-     * Ends the clients whose time is over.
+     * Publishes the losses, and ends the runs whose grace period is over.
      *
      * @param present the registrations of the member's latest run; null if there are none
      * @param isLost whether the member counts as lost
-     * @return whether the clients of the latest run have ended
+     * @return whether the latest run has ended
      */
     boolean endLate(@Nullable Mirror present, boolean isLost) {
-        ended.removeIf(run -> run.clients().digests().count() == 0);
+        ended.keySet().removeIf(run -> run.clients().isOver());
         watchMoves(isLost ? present : null);
         long lossGraceMs = context.config().lossGraceMs();
-        earlier.entrySet().removeIf(run -> {
-            boolean isLate = isOver(run.getValue(), lossGraceMs);
-            if (isLate) {
-                end(run.getKey(), run.getValue());
-            }
-            return isLate;
-        });
+        earlier.entrySet().removeIf(run -> publish(run.getKey(), run.getValue(), lossGraceMs));
         long graceMs =
                 hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
-        boolean isLate = isLost && isOver(lostMs, graceMs);
-        if (present != null && isLate) {
-            end(present, lostMs);
+        boolean isLate = present != null && isLost && publish(present, lostMs, graceMs);
+        if (present != null && !isLost) {
+            present.clients().loss(null);
         }
-        ending.removeIf(EndingRun::isOver);
-        ending.forEach(isForgotten ? EndingRun::end : EndingRun::check);
-        return present != null && isLate;
+        ended.forEach((run, sinceMs) -> {
+            boolean isFinal = isForgotten || Loss.FINAL.equals(run.clients().loss());
+            run.clients().loss(isFinal ? Loss.FINAL : new Loss(loop.nowMs() - sinceMs, 0, true));
+        });
+        return isLate;
     }
 
     private void watchMoves(@Nullable Mirror lost) {
@@ -162,18 +154,22 @@ final class LostClients {
         remaining = Math.max(remaining, count);
     }
 
-    private boolean isOver(long sinceMs, long graceMs) {
+    /** Publishes how long a run has been lost. Returns whether that has ended it. */
+    private boolean publish(Mirror run, long sinceMs, long usualGraceMs) {
         long nowMs = loop.nowMs();
-        return isForgotten || nowMs - sinceMs >= (nowMs < movingUntilMs ? MAX_GRACES : 1) * graceMs;
-    }
-
-    private void end(Mirror run, long sinceMs) {
+        long graceMs = (nowMs < movingUntilMs ? MAX_GRACES : 1) * usualGraceMs;
+        if (!isForgotten && nowMs - sinceMs < graceMs) {
+            run.clients().loss(new Loss(nowMs - sinceMs, graceMs, false));
+            return false;
+        }
         log.warn(
-                "member {} was lost or has restarted: removing {} of its clients, which have not reconnected;"
-                        + " instances with heartbeats stay until their timeouts",
+                "member {} was lost or has restarted, and {} of its clients have not reconnected in time",
                 member,
-                run.clients().all().size());
-        ended.add(run);
-        ending.add(new EndingRun(run, sinceMs, context));
+                run.clients().all().stream()
+                        .filter(client -> !client.isClosed())
+                        .count());
+        ended.put(run, sinceMs);
+        loop.execute(context.clients().elsewhere()::onRunEnded);
+        return true;
     }
 }

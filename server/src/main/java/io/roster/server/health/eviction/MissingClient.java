@@ -1,0 +1,143 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.health.eviction;
+
+import io.roster.server.client.Absence;
+import io.roster.server.client.Client;
+import io.roster.server.client.ClientRegistration;
+import io.roster.server.client.ConnectionBasedClient;
+import io.roster.server.client.EvictionRule.Cause;
+import io.roster.server.client.EvictionRule.Kind;
+import io.roster.server.client.EvictionRule.Missing;
+import io.roster.server.client.EvictionRule.Ports;
+import io.roster.server.client.EvictionRule.Reason;
+import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.client.RemoteClient;
+import io.roster.server.client.RemoteClients;
+import io.roster.server.client.Situation;
+import io.roster.server.core.model.HeartbeatLimits;
+import io.roster.server.core.state.Registration;
+import org.jspecify.annotations.Nullable;
+
+/** What this server knows of one absence of a client, in the terms of the rule. Confined to the loop of its owner. */
+final class MissingClient {
+
+    final Client client;
+    final Absence absence;
+    final Kind kind;
+
+    /** For the log, if the client is evicted. */
+    final String message;
+
+    /** When this server began to watch it. */
+    final long watchedMs;
+
+    long graceMs;
+
+    /** Null until it has been missing for long enough to count. */
+    Outages.@Nullable Entry entry;
+
+    /** The result of the last probe, or null before the first one. */
+    @Nullable
+    Ports ports;
+
+    long portsSinceMs;
+
+    /** {@link Long#MAX_VALUE} while a probe runs. */
+    long nextProbeMs = Long.MIN_VALUE;
+
+    /** When it first got a {@linkplain Reason#isLate late} verdict. */
+    long lateSinceMs = Long.MAX_VALUE;
+
+    /** By how much an outage has prolonged its time. */
+    long prolongedMs;
+
+    /** Whether it was restored, and has neither returned nor registered its instances again as another client. */
+    boolean isAwaited;
+
+    /** Whether it was evicted. Self-preservation may still hold its instances. */
+    boolean isEvicted;
+
+    MissingClient(Client client, Absence absence, long graceMs, String message, long nowMs) {
+        this.client = client;
+        this.absence = absence;
+        this.graceMs = graceMs;
+        this.message = message;
+        this.watchedMs = nowMs;
+        this.isAwaited = absence.cause() == Cause.RESTORED;
+        this.kind = kindOf(client);
+    }
+
+    private static Kind kindOf(Client client) {
+        if (client instanceof ConnectionBasedClient stream) {
+            return stream.session() == null ? Kind.NACOS : Kind.SESSION;
+        }
+        if (client instanceof RemoteClient remote && !remote.isLeased()) {
+            return remote.session() == null ? Kind.NACOS : Kind.SESSION;
+        }
+        return Kind.LEASE;
+    }
+
+    /** Whether another member has reported it. That member decides, and here it only counts toward an outage. */
+    boolean isReported() {
+        return client instanceof RemoteClient && absence.cause() != Cause.MEMBER_LOST;
+    }
+
+    /** Whether the client has returned, or has nothing left that this absence concerns. */
+    boolean isOver(Situation member) {
+        if (client.absence() != absence || client.registrationCount() == 0) {
+            return true;
+        }
+        if (client instanceof IpPortBasedClient) {
+            // From then on, the health check chain watches its leases.
+            return !member.isStarting() || !Registration.of(client).stream().allMatch(Registration::isAwaitingReturn);
+        }
+        return absence.cause() == Cause.MEMBER_LOST && loss() == null && !client.isClosed();
+    }
+
+    boolean isOutage() {
+        return entry != null && entry.isOutage();
+    }
+
+    boolean isReplaced() {
+        return client.registrations().stream().allMatch(ClientRegistration::wasReplaced);
+    }
+
+    boolean hasAccepted() {
+        return !client.reachability().accepted().isEmpty();
+    }
+
+    /** Whether a probe can change the verdict. A port that has never accepted a connection can only keep a client. */
+    boolean needsProbe() {
+        boolean mayBeKept = kind == Kind.SESSION ? isOutage() : !(client instanceof IpPortBasedClient);
+        return hasAccepted() || (mayBeKept && ports != Ports.UNKNOWN);
+    }
+
+    /**
+     * Describes the client to the rule.
+     *
+     * @param lease the timeouts of one of its leases, or null if it has a stream
+     * @param isFixed whether an operator has ended its time
+     */
+    Missing describe(@Nullable HeartbeatLimits lease, boolean isFixed, boolean isReplaced, long nowMs) {
+        RemoteClients.Loss loss = loss();
+        long forMs = loss == null ? nowMs - absence.sinceMs() : loss.forMs();
+        long leastMs = loss == null ? graceMs : loss.graceMs();
+        long limitMs = isFixed ? 0 : Long.MAX_VALUE;
+        boolean isReconnecting = false;
+        if (lease != null) {
+            // Also if its heartbeats are not checked: without its member, nothing else would remove it.
+            leastMs = Math.max(leastMs, Math.min(lease.timeoutMs(), lease.deleteMs()));
+            limitMs = lease.deleteMs();
+        } else if (client instanceof ConnectionBasedClient stream && absence.cause() == Cause.STREAM_BROKE) {
+            isReconnecting = stream.isReconnecting(nowMs);
+            limitMs = stream.isGracePeriodFixed() ? 0 : limitMs;
+        }
+        long lateMs = nowMs - Math.min(nowMs, lateSinceMs);
+        return new Missing(kind, absence.cause(), forMs, leastMs, limitMs, lateMs, isReconnecting, isReplaced);
+    }
+
+    private RemoteClients.@Nullable Loss loss() {
+        return client instanceof RemoteClient remote ? remote.home().loss() : null;
+    }
+}

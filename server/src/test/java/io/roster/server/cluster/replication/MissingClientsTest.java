@@ -1,0 +1,190 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.server.client.EvictionRule.Kind;
+import io.roster.server.fixture.StreamClient;
+import io.roster.server.health.probe.CheckPeers;
+import io.roster.server.health.probe.FakeProber;
+import io.roster.server.health.probe.ProbeResult.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Crashes and outages have the same results whether a stream broke, a member was lost or a server has restarted. */
+class MissingClientsTest {
+
+    private static final String A = "10.0.0.1:80";
+    private static final String B = "10.0.0.2:80";
+    private static final String C = "10.0.0.3:80";
+
+    private final TestCluster cluster = new TestCluster(3, new Random(1));
+    private final List<FakeProber> probers = new ArrayList<>();
+
+    @BeforeEach
+    void startProbes() {
+        IntStream.range(0, 3).forEach(this::startProbesOf);
+    }
+
+    private void startProbesOf(int member) {
+        FakeProber prober = new FakeProber(cluster.node(member));
+        prober.start(cluster.node(member).commands()::write, CheckPeers.NONE);
+        probers.add(prober);
+    }
+
+    private StreamClient provider(int member, String service, String address) {
+        StreamClient client = cluster.node(member).provider(address, 5_000);
+        client.registers(service, address);
+        cluster.pass(2_500);
+        return client;
+    }
+
+    private void register(Kind kind, String... addresses) {
+        for (String address : addresses) {
+            switch (kind) {
+                case SESSION -> cluster.node(0).provider(address, 5_000).registers("s", address);
+                case NACOS -> cluster.node(0).providerWithoutSession(address).registers("s", address);
+                case LEASE -> cluster.node(0).beater(address).registers("s", address);
+            }
+        }
+        cluster.pass(3_000);
+    }
+
+    private void crash(String address) {
+        probers.forEach(prober -> prober.answers(address, Outcome.REFUSED));
+    }
+
+    private void assertListedAfter(long ms, String... addresses) {
+        cluster.pass(ms);
+        IntStream.range(0, 3)
+                .filter(cluster::isRunning)
+                .forEach(member -> assertThat(cluster.node(member).list("s"))
+                        .as("member %d", member)
+                        .containsExactly(addresses));
+    }
+
+    private void restart() {
+        TestCluster.Disk disk = cluster.save(0);
+        cluster.kill(0);
+        cluster.start(0, disk);
+        startProbesOf(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashedClientOfALostMemberLeavesWithinSeconds(Kind kind) {
+        register(kind, A, B);
+        cluster.kill(0);
+        crash(A);
+        assertListedAfter(6_000, B);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashedClientLeavesDuringTheStartupGrace(Kind kind) {
+        register(kind, A, B);
+        restart();
+        crash(A);
+        cluster.pass(1_000);
+        assertThat(cluster.node(0).list("s")).containsExactly(B);
+        assertListedAfter(6_000, B);
+    }
+
+    @Test
+    void aCrashRightAfterAMoveIsFound() {
+        StreamClient moved = provider(0, "s", A).movesTo(cluster.node(1));
+        cluster.settle();
+        crash(A);
+        moved.losesStream();
+        assertListedAfter(200);
+    }
+
+    @Test
+    void aMemberBehindARejectingFirewallKeepsTheClientsOfOthers() {
+        provider(1, "s", A);
+        provider(2, "s", B);
+        probers.get(0).allAnswer(Outcome.REFUSED);
+        // It learns of one member at once, and of the other one only by its silence.
+        cluster.kill(1);
+        cluster.cut(0, 2, true);
+        assertListedAfter(90_000, A, B);
+    }
+
+    @Test
+    void anOutageCountsOverAllMembersAndOutlastsTheFirstReturns() {
+        List<StreamClient> clients = List.of(provider(0, "s", A), provider(1, "s", B), provider(2, "s", C));
+        clients.forEach(StreamClient::losesStream);
+        cluster.pass(3_000);
+        clients.get(0).movesTo(cluster.node(0));
+        clients.get(1).movesTo(cluster.node(2));
+        assertListedAfter(56_000, A, B, C);
+        assertListedAfter(1_500, A, B);
+    }
+
+    @Test
+    void aServiceWithOneInstanceSurvivesAnOutageButNotItsCrash() {
+        List.of(provider(0, "s", A), provider(1, "t", B)).forEach(StreamClient::losesStream);
+        assertListedAfter(30_000, A);
+        crash(A);
+        assertListedAfter(3_000);
+    }
+
+    @Test
+    void oneFrozenProcessWithTwoClientsIsNoOutageEvenIfAnotherCrashes() {
+        List<StreamClient> clients = List.of(provider(0, "s", A), provider(1, "t", A), provider(0, "u", B));
+        crash(B);
+        clients.forEach(StreamClient::losesStream);
+        assertListedAfter(4_800, A);
+        assertListedAfter(400);
+    }
+
+    @Test
+    void halfOfAServiceIsNoOutage() {
+        provider(0, "s", C);
+        List.of(provider(0, "s", A), provider(1, "t", B)).forEach(StreamClient::losesStream);
+        assertListedAfter(5_200, C);
+    }
+
+    @Test
+    void aServiceIsNotEvictedOneByOneIfItsSilenceIsNoticedAtDifferentTimes() {
+        for (StreamClient client : List.of(provider(0, "s", A), provider(1, "s", B), provider(2, "s", C))) {
+            client.losesStream();
+            cluster.pass(6_000);
+        }
+        assertListedAfter(30_000, B, C);
+    }
+
+    @Test
+    void aGracePeriodThatTheUserHasSetHoldsInAnOutage() {
+        List<StreamClient> clients = List.of(provider(0, "s", A), provider(0, "s", B));
+        clients.get(0).client().fixGracePeriod(true);
+        clients.forEach(StreamClient::losesStream);
+        assertListedAfter(5_200, B);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SESSION, 60000", "NACOS, 60000", "LEASE, 30000"})
+    void runningClientsOfALostMemberStay(Kind kind, long forMs) {
+        register(kind, A, B);
+        cluster.kill(0);
+        assertListedAfter(forMs - 1_000, A, B);
+        assertListedAfter(4_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SESSION", "NACOS"})
+    void runningClientsStayAfterARestart(Kind kind) {
+        register(kind, A, B);
+        restart();
+        assertListedAfter(59_000, A, B);
+        assertListedAfter(4_000);
+    }
+}
