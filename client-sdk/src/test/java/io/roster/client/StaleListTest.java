@@ -2,10 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import static io.roster.proto.v1.ListState.LIST_STATE_INCOMPLETE;
+import static io.roster.proto.v1.ListState.LIST_STATE_STALE;
+import static io.roster.proto.v1.ListState.LIST_STATE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.internal.session.Connector;
 import io.roster.proto.v1.ClientMessage.BodyCase;
+import io.roster.proto.v1.ListState;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.Snapshot;
 import io.roster.proto.v1.Subscribe;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +141,64 @@ final class StaleListTest {
 
         assertThat(last().instances()).isEmpty();
         assertThat(last().isStale()).isFalse();
+    }
+
+    @Test
+    void aKeptInstanceIsDroppedWhenTheServerNamesItAsRemoved() {
+        server.list("orders", 7, A, B);
+        subscribe();
+        restart(true);
+
+        server.stream()
+                .send(ServerMessage.newBuilder().setSnapshot(listWithRemoved(A).setStartupGrace(true)));
+        network.run();
+        assertThat(last().instances()).containsExactly(B);
+
+        server.change("orders", List.of(), List.of(B));
+        network.run();
+        assertThat(last().instances()).isEmpty();
+    }
+
+    @Test
+    void aLookupKeepsTheInstancesThatAnIncompleteListHasNeitherListedNorRemoved() {
+        Instance late = Instance.of("10.0.0.3", 80);
+        server.list("orders", 7, A, B, late);
+        lookUp(LIST_STATE_UNSPECIFIED);
+        restart(true);
+
+        assertThat(lookUp(LIST_STATE_INCOMPLETE).isStale()).isTrue();
+        server.list("orders", 1, A);
+        assertThat(lookUp(LIST_STATE_INCOMPLETE)).containsExactly(A, B, late);
+        assertThat(lookUp(LIST_STATE_INCOMPLETE, B)).containsExactly(A, late);
+        server.list("orders", 2);
+        assertThat(lookUp(LIST_STATE_INCOMPLETE, B)).as("A is drained").containsExactly(late);
+        assertThat(lookUp(LIST_STATE_UNSPECIFIED)).isEmpty();
+    }
+
+    @Test
+    void aLookupPrefersItsLastListToAStaleOne() {
+        server.list("orders", 7, A);
+        lookUp(LIST_STATE_UNSPECIFIED);
+        server.list("orders", 8, B);
+
+        InstanceList list = lookUp(LIST_STATE_STALE);
+        assertThat(list).containsExactly(A);
+        assertThat(list.isStale()).isTrue();
+    }
+
+    private InstanceList lookUp(ListState state, Instance... removed) {
+        server.answers = message -> message.hasQuery()
+                ? FakeServer.ok().setSnapshot(listWithRemoved(removed).setState(state))
+                : FakeServer.ok();
+        return network.answer(client.getAllInstancesAsync("orders"));
+    }
+
+    private Snapshot.Builder listWithRemoved(Instance... removed) {
+        Snapshot.Builder list = server.snapshotOf("orders", View.ALL).toBuilder();
+        for (Instance each : removed) {
+            list.addRemovedBuilder().setIp(each.ip()).setPort(each.port());
+        }
+        return list;
     }
 
     private void subscribe() {

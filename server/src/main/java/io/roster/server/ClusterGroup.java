@@ -216,7 +216,14 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         if (savesState) {
             var unused = membership.copied().thenRun(saved::start);
         }
-        base.node().startupGrace().watchPauses(membership::isBehindAfterPause);
+        base.node()
+                .registry()
+                .lists()
+                .states()
+                .watchCluster(
+                        () -> membership.isBehindAfterPause() || isDismissing(),
+                        () -> base.node().clients().situation().isInMinority()
+                                || cluster.readIndex().mayBeStale());
         agreement.start();
         watcher.start();
     }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
-import io.roster.server.cluster.member.Members;
 import io.roster.server.protocol.dns.DnsServer;
 import io.roster.server.protocol.dns.DnsSettings;
 import io.roster.server.security.AccessControl;
@@ -16,16 +15,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.Comparator;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The address of the DNS port, and the server behind it. Thread: any. */
 record DnsPort(InetSocketAddress address, DnsServer server) {
 
     /** Null if DNS is off. */
-    static @Nullable DnsPort of(
-            ServerConfig config, RegistryNode node, AccessControl access, Members members, BooleanSupplier isDismissing)
-            throws IOException {
+    static @Nullable DnsPort of(ServerConfig config, RegistryNode node, AccessControl access) throws IOException {
         DnsSettings settings = config.dns().answers();
         if (settings == null) {
             return null;
@@ -37,11 +33,7 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
                 access,
                 settings,
                 reachable(address.getAddress()),
-                node.queries().overDns(),
-                () -> node.startupGrace().mayMissInstances()
-                        || node.clients().situation().isInMinority()
-                        || members.readIndex().mayBeStale(),
-                () -> isDismissing.getAsBoolean() || node.startupGrace().isBehindAfterPause());
+                node.queries().overDns());
         return new DnsPort(address, server);
     }
 

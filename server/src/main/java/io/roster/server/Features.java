@@ -104,7 +104,7 @@ final class Features {
         if (keys != null) {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
-        this.dns = DnsPort.of(config, base.node(), base.access(), group.members(), group::isDismissing);
+        this.dns = DnsPort.of(config, base.node(), base.access());
         this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
@@ -229,7 +229,6 @@ final class Features {
                 base.node().clients(),
                 base.node().fanouts(),
                 parts.configs.listeningClients,
-                base.node().startupGrace(),
                 parts.configs.store,
                 parts.configs.secretChecks,
                 data.namespaces(),

@@ -165,8 +165,7 @@ public final class OperatorFeatures {
 
     /** The routes for Prometheus. */
     public Feature metricsRoutes() {
-        return new MetricsRoutes(
-                usages, registry.limits(), new ScrapeTargets(registry, access, node.startupGrace()), metrics);
+        return new MetricsRoutes(usages, registry.limits(), new ScrapeTargets(registry, access), metrics);
     }
 
     Feature dependencies(Predicate<String> isMigrating) {

@@ -13,6 +13,7 @@ import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.Situation;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.health.eviction.MissingClients;
@@ -94,7 +95,11 @@ public final class RegistryNode implements AutoCloseable {
                 registry, clients, activeChecks, settings.checks().rule(), () -> false);
         timers.add(loops.get(0).every(MissingClients.CHECK_MS, missing::check));
         clients.elsewhere().whenRunEnds(missing::check);
-        startupGrace.whenOver(fanouts::endStartupGrace);
+        
+        ListStates lists = registry.lists().states();
+        startupGrace.whenOver(lists::onGraceOver);
+        lists.whenComplete(fanouts::onListsComplete);
+        lists.removed().onUnlisted(fanouts::onUnlistedRemoval);
     }
 
     private void release(Client client, CloseReason reason) {
@@ -132,7 +137,10 @@ public final class RegistryNode implements AutoCloseable {
         } else {
             endReconnects.run();
         }
-        startupGrace.start(earlier);
+        ListStates lists = registry.lists().states();
+        lists.onRestored(earlier);
+        lists.onGraceStarted(startupGrace::remainingMs);
+        startupGrace.start(lists::isIncomplete);
         long periodMs = settings.healthCheckPeriodMs();
         for (RegistryShard shard : registry.shards()) {
             timers.add(HealthCheckScheduler.start(

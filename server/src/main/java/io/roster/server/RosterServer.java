@@ -54,6 +54,7 @@ public final class RosterServer implements AutoCloseable {
             MemberSource members = config.cluster().members();
             group = members == null ? ServerGroup.ALONE : ClusterGroup.open(base, members);
             data = ServerData.open(base, group);
+            node.registry().lists().states().onRestored(data.saved().earlier());
             // Restore the registry snapshot first: peers treat the first registrations that they get as complete.
             group.connect(data.saved().isOn());
             PortConfigs portConfigs = PortConfigs.of(base);

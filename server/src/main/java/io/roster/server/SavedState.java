@@ -78,7 +78,7 @@ final class SavedState implements AutoCloseable {
             SnapshotStore store = new SnapshotStore(
                     config.dataDirectory(),
                     node.registry(),
-                    () -> node.startupGrace().mayMissInstances(),
+                    node.registry().lists().states()::mayLackRegistrations,
                     durable,
                     workers);
             EarlierState earlier = store.restore(node.clients(), loop, known);

@@ -17,7 +17,6 @@ final class XdsFeature {
                 access,
                 node.clients(),
                 node.fanouts(),
-                node.startupGrace(),
                 parts.limits.listening(),
                 parts.limits.streams(),
                 parts.discoveryClients);

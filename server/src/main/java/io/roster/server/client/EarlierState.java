@@ -4,9 +4,9 @@ package io.roster.server.client;
 
 /** What a starting server knows of the registry as it was before. */
 public enum EarlierState {
-    /** The server has never run with its data directory: no instance can be missing. */
+    /** The data directory is empty. This counts as a first start until a client of an earlier run returns. */
     NONE,
-    /** The registry was restored from its snapshot: the lists are complete from the first moment. */
+    /** The registry was restored from its snapshot or from other members: none of its registrations is missing. */
     RESTORED,
     /**
      * The registry was restored, but the earlier process ended before it had saved its last changes: a few instances may

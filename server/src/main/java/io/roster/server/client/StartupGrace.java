@@ -3,7 +3,6 @@
 package io.roster.server.client;
 
 import io.roster.server.loop.EventLoop;
-import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -51,8 +50,7 @@ public final class StartupGrace {
     private volatile boolean isOver;
     private volatile LongSupplier connections = () -> 0;
     private volatile BooleanSupplier expectsRetries = () -> false;
-    private volatile BooleanSupplier isBehind = () -> false;
-    private volatile EarlierState earlier = EarlierState.UNKNOWN;
+    private volatile BooleanSupplier areListsIncomplete = () -> true;
     private volatile long startMs;
     private volatile long lateClientsMs;
 
@@ -95,8 +93,8 @@ public final class StartupGrace {
     }
 
     /** Starts the time. Called once, as soon as clients can connect. */
-    public void start(EarlierState known) {
-        earlier = known;
+    public void start(BooleanSupplier isIncomplete) {
+        areListsIncomplete = isIncomplete;
         startMs = loop.nowMs();
         quietSinceMs = startMs;
         lastCheckMs = startMs;
@@ -122,52 +120,8 @@ public final class StartupGrace {
         connections = opened;
     }
 
-    /** A member that resumes after a process pause is like one that starts: it must first get the others' lists. */
-    public void watchPauses(BooleanSupplier isBehindAfterPause) {
-        isBehind = isBehindAfterPause;
-    }
-
-    public boolean isBehindAfterPause() {
-        return isBehind.getAsBoolean();
-    }
-
-    /** Rejects a poll with UNAVAILABLE if its caller may have a newer list from another member. */
-    public void checkCaughtUp() {
-        if (isBehindAfterPause()) {
-            throw RegistryException.unavailable("the server was paused and its lists may be old; try again")
-                    .retryAfter(LATE_MS);
-        }
-    }
-
     public boolean isOver() {
         return isOver;
-    }
-
-    /**
-     * Whether lists may lack instances whose clients have not registered them again yet. Subscribers that replace their
-     * whole list with each push must keep their list for this time.
-     */
-    public boolean mayMissInstances() {
-        return !isOver && (earlier == EarlierState.UNKNOWN || earlier == EarlierState.OUTDATED);
-    }
-
-    /**
-     * Whether this server has restored all instances of its earlier run. This is false at a first start, because an
-     * empty data directory may mean that a disk was lost.
-     */
-    public boolean hasRestoredEverything() {
-        return earlier == EarlierState.RESTORED;
-    }
-
-    /** Whether lists may lack most instances, because no earlier state was restored. */
-    public boolean mayMissMostInstances() {
-        return !isOver && earlier == EarlierState.UNKNOWN;
-    }
-
-    /** The refusal of a request whose caller would replace a complete list. */
-    public RegistryException refusal() {
-        return RegistryException.unavailable("the server has just started and its lists may be incomplete; try again")
-                .retryAfter(remainingMs());
     }
 
     /** How long it may still last if no client connects: 0 if it is over, else at least 1. */
@@ -177,7 +131,7 @@ public final class StartupGrace {
     }
 
     private long lateClientsLeftMs(long nowMs) {
-        return mayMissInstances() ? startMs + lateClientsMs - nowMs : 0;
+        return areListsIncomplete.getAsBoolean() ? startMs + lateClientsMs - nowMs : 0;
     }
 
     /**

@@ -12,7 +12,6 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ConfigStore;
@@ -101,7 +100,6 @@ public final class Migration implements Feature {
             ClientManager clients,
             Fanouts fanouts,
             ListeningClients listeners,
-            StartupGrace startupGrace,
             ConfigStore configs,
             SecretChecks secretChecks,
             Namespaces namespaces,
@@ -116,7 +114,8 @@ public final class Migration implements Feature {
         LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains);
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
         LocalNamespaces localNamespaces = new LocalNamespaces(namespaces, registry, configs, journal, access.audit());
-        LocalClients localClients = new LocalClients(clients, fanouts, listeners, startupGrace, redirector);
+        LocalClients localClients =
+                new LocalClients(clients, fanouts, listeners, registry.lists().states(), redirector);
         WriteLog writeLog = new WriteLog(directory, members::wallClockMs);
         SourceConnector connector = new SourceConnector(
                 LoggedWriter.around(openers(workers), writeLog),

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +21,10 @@ public interface Encoder {
     Object full(ServiceSnapshot snapshot, View view);
 
     /**
-     * The full list for a subscriber that has a list of an earlier epoch, during startup grace: it must keep instances that are
-     * missing. Null if the protocol cannot express this; the subscriber then gets no list until startup grace ends.
+     * An incomplete list for a subscriber that has one of an earlier epoch. It must keep missing instances, except for the
+     * removed ones. Null if the protocol cannot express this; the subscriber then gets no list until it is complete.
      */
-    default @Nullable Object fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
+    default @Nullable Object incomplete(ServiceSnapshot snapshot, View view, List<InstanceKey> removed) {
         return null;
     }
 

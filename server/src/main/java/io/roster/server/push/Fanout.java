@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,26 +121,30 @@ public final class Fanout implements SnapshotListener {
         return muted;
     }
 
-    /**
-     * Sends the full list to the subscribers that have kept a list from an earlier run during the startup grace. Any
-     * thread.
-     */
-    public void endStartupGrace() {
-        loop.execute(() -> {
-            List<SubscriptionState> waiting = new ArrayList<>();
-            feeds.values()
-                    .forEach(feed -> feed.subscriptions().stream()
-                            .filter(SubscriptionState::keepsEarlierList)
-                            .forEach(waiting::add));
-            loop.forEachInSlices(
-                    waiting.iterator(),
-                    SLICE,
-                    subscription -> {
-                        subscription.endStartupGrace();
+    /** Sends the full list to the subscribers that have kept a list from an earlier run. Any thread. */
+    void onListsComplete() {
+        loop.execute(() -> pushToKeeping(feeds.values().stream(), SubscriptionState::dropEarlierList));
+    }
+
+    /** Tells the subscribers that keep an earlier list of a removal that no diff names. Any thread. */
+    void onUnlistedRemoval(ServiceName service) {
+        loop.execute(() -> pushToKeeping(Stream.ofNullable(feeds.get(service)), SubscriptionState::resend));
+    }
+
+    private void pushToKeeping(Stream<ServiceFeed> of, Consumer<SubscriptionState> before) {
+        loop.forEachInSlices(
+                of.flatMap(feed -> feed.subscriptions().stream())
+                        .filter(SubscriptionState::keepsEarlierList)
+                        .toList()
+                        .iterator(),
+                SLICE,
+                subscription -> {
+                    if (!muted) {
+                        before.accept(subscription);
                         subscription.outbox().push(subscription);
-                    },
-                    () -> {});
-        });
+                    }
+                },
+                () -> {});
     }
 
     /** How many subscriptions the streams of this loop have. Any thread. */

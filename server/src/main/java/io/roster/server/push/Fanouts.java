@@ -52,9 +52,14 @@ public final class Fanouts {
         all.forEach(Fanout::mute);
     }
 
-    /** Startup grace has ended. */
-    public void endStartupGrace() {
-        all.forEach(Fanout::endStartupGrace);
+    /** Sends the full lists to the subscribers that have kept lists from an earlier run. */
+    public void onListsComplete() {
+        all.forEach(Fanout::onListsComplete);
+    }
+
+    /** Tells such subscribers that an instance was deregistered which this server had not listed. */
+    public void onUnlistedRemoval(ServiceName service) {
+        all.forEach(fanout -> fanout.onUnlistedRemoval(service));
     }
 
     /** All subscriptions to a service. */

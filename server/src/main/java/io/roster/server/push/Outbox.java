@@ -5,12 +5,14 @@ package io.roster.server.push;
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.PrincipalUsage;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.CallerLists;
+import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +48,7 @@ public final class Outbox {
     /** The value of {@code have} of a subscriber without a list. */
     public static final long HAVE_NOTHING = SubscriptionState.NOTHING;
 
-    /** The value of {@code have} of a subscriber that has a list of an earlier epoch, during startup grace. */
+    /** The value of {@code have} of a subscriber that has a list of an earlier epoch, while lists are incomplete. */
     public static final long HAVE_EARLIER_EPOCH = -2;
 
     /** Each view costs time with every change of the service. Applications use one or two. */
@@ -90,6 +92,12 @@ public final class Outbox {
         this.dialect = CallerLists.dialectOf(client);
         this.encoder = encoder;
         this.stream = stream;
+    }
+
+    /** The value of {@code have} of a subscriber whose list is from another server, or from an earlier run of this one. */
+    public static long haveOfOtherEpoch(Registry registry, long epoch) {
+        registry.lists().states().onListOf(epoch);
+        return registry.lists().states().isIncomplete() ? HAVE_EARLIER_EPOCH : HAVE_NOTHING;
     }
 
     /**
@@ -297,6 +305,11 @@ public final class Outbox {
             zone = fanout.registry().lists().zoneOf(client);
         }
         return whole.forConsumer(consumer(view), fanout.registry().traffic().zones());
+    }
+
+    /** The instances that the client must not keep in addition to an incomplete list. */
+    List<InstanceKey> removedFrom(ServiceSnapshot list) {
+        return fanout.registry().lists().states().removed().of(list);
     }
 
     /** The client as the consumer of a view. It has no zone until one of its services is zone-aware. */

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ final class SubscriptionState {
     /** The zone to which the last list sent was limited, or empty; null if that is not known. */
     private @Nullable String sentZone = "";
 
-    /** Whether the subscriber keeps its list of an earlier epoch in addition to new lists, until startup grace ends. */
+    /** Whether the subscriber keeps its list of an earlier epoch in addition to new lists, while they are incomplete. */
     private boolean keepsEarlierList;
 
     /** Whether the last list sent was a protected one; null if that is not known. */
@@ -137,8 +139,8 @@ final class SubscriptionState {
         return keepsEarlierList;
     }
 
-    /** Startup grace has ended: the next message is a full list that replaces every earlier one. */
-    void endStartupGrace() {
+    /** The lists are complete: the next message is a full list that replaces every earlier one. */
+    void dropEarlierList() {
         keepsEarlierList = false;
         resend();
     }
@@ -189,10 +191,11 @@ final class SubscriptionState {
 
     private @Nullable Object full(ServiceSnapshot latest, Encoder encoder) {
         if (keepsEarlierList) {
+            List<InstanceKey> removed = outbox.removedFrom(feed.latest());
             Object marked = latest.derived(view)
                     .get(
-                            new StartupGraceKey(encoder, view),
-                            () -> new Encoded(encoder.fullDuringStartupGrace(latest, view)))
+                            new IncompleteKey(encoder, view, removed.size()),
+                            () -> new Encoded(encoder.incomplete(latest, view, removed)))
                     .message;
             sentRevision = marked == null ? NOTHING : sentRevision;
             return marked;
@@ -204,8 +207,8 @@ final class SubscriptionState {
     /** The key of a full list among the values derived from a snapshot. */
     private record FullKey(Encoder encoder, View view) {}
 
-    /** The key of a full list that is sent during startup grace. */
-    private record StartupGraceKey(Encoder encoder, View view) {}
+    /** The key of an incomplete list. */
+    private record IncompleteKey(Encoder encoder, View view, int removedCount) {}
 
     /** A cached result of the encoder, so that null is cached, too. */
     private record Encoded(@Nullable Object message) implements LargeValue {

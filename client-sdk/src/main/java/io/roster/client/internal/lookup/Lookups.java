@@ -18,11 +18,16 @@ import io.roster.client.internal.session.UnaryCall;
 import io.roster.client.internal.subscription.Digest;
 import io.roster.proto.v1.ListServicesRequest;
 import io.roster.proto.v1.ListServicesResponse;
+import io.roster.proto.v1.ListState;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Snapshot;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Single queries for instances and services. Any thread. */
@@ -32,6 +37,12 @@ public final class Lookups {
 
     /** Limits the memory for the names of a namespace. */
     private static final int MAX_SERVICES = 1_000_000;
+
+    /** As many services as the client remembers lookups of. Entries that are dropped are built again from those. */
+    private static final int MAX_KEPT = 1_000;
+
+    /** Empty unless the server's lists are incomplete. Loop only. */
+    private final Map<ServiceName, KeptInstances> kept = new HashMap<>();
 
     private final Calls calls;
     private final LocalCache cache;
@@ -118,10 +129,33 @@ public final class Lookups {
         protected InstanceList accepted(Reply reply) {
             Snapshot snapshot = reply.getSnapshot();
             InstanceList list = instances(snapshot);
-            if (cache.keepInMemory(cacheKey, snapshot.getEpoch(), snapshot.getRevision(), list)) {
+            if (snapshot.getState() == ListState.LIST_STATE_STALE) {
+                return Objects.requireNonNullElse(cache.fromMemory(cacheKey), list.cachedAt(Instant.now()));
+            }
+            boolean isIncomplete = snapshot.getState() == ListState.LIST_STATE_INCOMPLETE;
+            if (isIncomplete) {
+                list = keptFor(snapshot.getEpoch()).addTo(list, snapshot);
+            } else {
+                kept.clear();
+            }
+            boolean isWorthSaving = !list.isStale() && !(isIncomplete && list.isEmpty());
+            if (cache.keepInMemory(cacheKey, snapshot.getEpoch(), snapshot.getRevision(), list) && isWorthSaving) {
                 cache.save(cacheKey, () -> snapshot);
             }
             return list;
+        }
+
+        private KeptInstances keptFor(long epoch) {
+            KeptInstances instances = kept.get(service);
+            if (instances == null || instances.epoch() != epoch) {
+                InstanceList last = cache.fromMemory(cacheKey);
+                instances = new KeptInstances(epoch, last == null ? List.of() : last);
+                if (kept.size() >= MAX_KEPT) {
+                    kept.clear();
+                }
+                kept.put(service, instances);
+            }
+            return instances;
         }
 
         @Override

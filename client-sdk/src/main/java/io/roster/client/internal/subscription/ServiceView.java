@@ -118,6 +118,7 @@ final class ServiceView {
                 snapshot.getRevision(),
                 sum,
                 ProtoMapper.conditions(snapshot.getProtected(), snapshot.getSelfPreservation()));
+        snapshot.getRemovedList().forEach(key -> kept.remove(ProtoMapper.key(key)));
         if (!snapshot.getStartupGrace()) {
             kept.clear();
         }
@@ -176,6 +177,7 @@ final class ServiceView {
     private void change(InstanceKey key, @Nullable Instance instance) {
         if (instance == null) {
             current.remove(key);
+            kept.remove(key);
         } else {
             current.put(key, instance);
         }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.api;
 
+import static io.roster.proto.v1.ListState.LIST_STATE_INCOMPLETE;
+import static io.roster.proto.v1.ListState.LIST_STATE_STALE;
+
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
@@ -15,6 +18,7 @@ import io.roster.proto.v1.Snapshot;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.LargeValue;
+import io.roster.server.core.model.ListState;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceDiff;
 import io.roster.server.core.model.ServiceName;
@@ -27,7 +31,6 @@ import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -51,10 +54,6 @@ public final class NativeEncoder implements Encoder {
     private static final int PART_BYTES = 1 << 20;
 
     private static final byte[] NONE = new byte[0];
-
-    /** The encoded field that marks a Snapshot as sent during startup grace; it may precede the others. */
-    private static final byte[] STARTUP_GRACE =
-            Snapshot.newBuilder().setStartupGrace(true).build().toByteArray();
 
     private final boolean inParts;
 
@@ -101,14 +100,28 @@ public final class NativeEncoder implements Encoder {
     }
 
     @Override
-    public EncodedMessage fullDuringStartupGrace(ServiceSnapshot snapshot, View view) {
-        return encodedList(snapshot, view, inParts).messages(part -> {
-            byte[] head =
-                    EncodedMessage.fieldHead(ServerMessage.SNAPSHOT_FIELD_NUMBER, STARTUP_GRACE.length + part.length());
-            byte[] flagged = Arrays.copyOf(head, head.length + STARTUP_GRACE.length);
-            System.arraycopy(STARTUP_GRACE, 0, flagged, head.length, STARTUP_GRACE.length);
-            return part.withHead(flagged);
-        });
+    public EncodedMessage incomplete(ServiceSnapshot snapshot, View view, List<InstanceKey> removed) {
+        byte[] fields = withRemoved(Snapshot.newBuilder().setStartupGrace(true), removed);
+        return encodedList(snapshot, view, inParts)
+                .messages(part -> part.withHead(Bytes.concat(
+                        EncodedMessage.fieldHead(ServerMessage.SNAPSHOT_FIELD_NUMBER, fields.length + part.length()),
+                        fields)));
+    }
+
+    /** The fields of a Snapshot that have its state. They precede the shared bytes of the list. */
+    private static byte[] stateFields(ListState state, List<InstanceKey> removed) {
+        return switch (state) {
+            case COMPLETE -> NONE;
+            case INCOMPLETE -> withRemoved(Snapshot.newBuilder().setState(LIST_STATE_INCOMPLETE), removed);
+            case STALE ->
+                Snapshot.newBuilder().setState(LIST_STATE_STALE).build().toByteArray();
+        };
+    }
+
+    private static byte[] withRemoved(Snapshot.Builder fields, List<InstanceKey> removed) {
+        return fields.addAllRemoved(Lists.transform(removed, NativeEncoder::key))
+                .build()
+                .toByteArray();
     }
 
     /** A difference that is longer than a part of a list is replaced by the list. */
@@ -141,8 +154,9 @@ public final class NativeEncoder implements Encoder {
     }
 
     /** A list as the response to a unary call. */
-    public static EncodedMessage list(ServiceSnapshot snapshot, View view) {
-        return encodedList(snapshot, view, false).parts().get(0);
+    public static EncodedMessage list(ServiceSnapshot snapshot, View view, ListState state, List<InstanceKey> removed) {
+        EncodedMessage list = encodedList(snapshot, view, false).parts().get(0);
+        return state == ListState.COMPLETE ? list : list.withPlainHead(stateFields(state, removed));
     }
 
     /**
@@ -154,11 +168,15 @@ public final class NativeEncoder implements Encoder {
     }
 
     /** A list as the reply to a query on a stream. */
-    public EncodedMessage reply(long requestId, ServiceSnapshot snapshot, View view) {
+    public EncodedMessage reply(
+            long requestId, ServiceSnapshot snapshot, View view, ListState state, List<InstanceKey> removed) {
+        byte[] fields = stateFields(state, removed);
         return encodedList(snapshot, view, inParts).messages(part -> {
+            int length = fields.length + part.length();
             int listHead = CodedOutputStream.computeTagSize(Reply.SNAPSHOT_FIELD_NUMBER)
-                    + CodedOutputStream.computeUInt32SizeNoTag(part.length());
-            return part.withPlainHead(replyHead(requestId, snapshot.revision(), listHead, part.length()));
+                    + CodedOutputStream.computeUInt32SizeNoTag(length);
+            return part.withPlainHead(
+                    Bytes.concat(replyHead(requestId, snapshot.revision(), listHead, length), fields));
         });
     }
 

@@ -4,7 +4,6 @@ package io.roster.server.admin.metrics;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.Listing;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Lists instances for Prometheus's HTTP service discovery. Disabled and drained ones are among them, because they still run,
  * and operators need their metrics. Thread: any.
  */
-public record ScrapeTargets(Registry registry, AccessControl access, StartupGrace startupGrace) {
+public record ScrapeTargets(Registry registry, AccessControl access) {
 
     /** The most instances in one answer: it is encoded as a whole. */
     private static final int MAX_TARGETS = 10_000;
@@ -42,11 +41,8 @@ public record ScrapeTargets(Registry registry, AccessControl access, StartupGrac
             @Nullable String namespace,
             @Nullable String service,
             BiFunction<ServiceName, Instance, ScrapeTarget> target) {
-        startupGrace.checkCaughtUp();
-        if (startupGrace.mayMissInstances()) {
-            // Prometheus keeps its targets after an error.
-            throw startupGrace.refusal();
-        }
+        // Prometheus keeps its targets after an error.
+        registry.lists().states().requireComplete();
         Predicate<ServiceName> readable = access.readable(exchange.caller());
         Iterator<ServiceName> names = Iterators.filter(
                 registry.inheritance().names(namespace, null, null),

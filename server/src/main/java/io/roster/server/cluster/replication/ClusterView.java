@@ -4,6 +4,7 @@ package io.roster.server.cluster.replication;
 
 import io.roster.proto.cluster.v1.Beacon;
 import io.roster.server.cluster.member.MemberView;
+import io.roster.server.core.state.ListStates;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -55,6 +56,19 @@ public record ClusterView(
                                 .toList()),
                 links.stream().anyMatch(link -> link.beacon().getHasLog()),
                 links.stream().allMatch(Link::isKnown));
+    }
+
+    /** What the state of the lists depends on. Called on the loop of the links. */
+    ListStates.Peers peers(List<Link> links) {
+        List<Beacon> beacons =
+                links.stream().filter(Link::isCurrent).map(Link::beacon).toList();
+        return new ListStates.Peers(
+                members.stream().skip(1).map(member -> member.info().epoch()).toList(),
+                knowsAllInstances,
+                beacons.stream()
+                        .anyMatch(
+                                each -> each.getPhase() == Beacon.Phase.PHASE_SERVING && !each.getExpectsReconnects()),
+                beacons.stream().anyMatch(Beacon::getMayLackRegistrations));
     }
 
     /** The other members that are connected directly. */

@@ -211,6 +211,7 @@ public final class Membership {
                         .map(Mirror::epoch)
                         .toList())
                 .setExpectsReconnects(context.clients().situation().isStarting())
+                .setMayLackRegistrations(registry.lists().states().mayLackRegistrations())
                 .addAllForgotten(links.names(Link::isForgotten))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
@@ -233,6 +234,7 @@ public final class Membership {
         links.closeUnneeded();
         pauses.check();
         view = ClusterView.of(newViews(), next, newProblem(), links.present());
+        registry.lists().states().onPeers(view.peers(links.present()));
         long ownMs = loop.wallClockMs();
         clockLeadMs = seesMoves ? ownMs - view.wallClockMs(ownMs, CLOCK_TOLERANCE_MS) : 0;
     }

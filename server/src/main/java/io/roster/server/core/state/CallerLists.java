@@ -36,6 +36,7 @@ public final class CallerLists {
     private static final long QUERY_PRECISION_MS = 1_000;
 
     private final Registry registry;
+    private final ListStates states = new ListStates();
 
     /** Whether a service has had zones. Until then, nothing is scanned. */
     private volatile boolean isUsed;
@@ -50,6 +51,11 @@ public final class CallerLists {
 
     CallerLists(Registry registry) {
         this.registry = registry;
+    }
+
+    /** Whether the lists are complete. Ask before reading a list, because it may become complete in between. */
+    public ListStates states() {
+        return states;
     }
 
     /** The list for a client. */

@@ -42,6 +42,7 @@ final class Claims {
     private final RegistryCounters counters;
     private final StampClock stamps;
     private final EurekaIds eurekaIds;
+    private final RemovedInstances removed;
 
     private Consumer<Registration> savedEnded = claim -> {};
 
@@ -51,8 +52,10 @@ final class Claims {
             Limits limits,
             RegistryCounters counters,
             EurekaIds eurekaIds,
+            RemovedInstances removed,
             long epoch) {
         this.eurekaIds = eurekaIds;
+        this.removed = removed;
         this.loop = loop;
         this.limits = limits;
         this.counters = counters;
@@ -419,6 +422,7 @@ final class Claims {
             lease.lapse();
         }
         claim.state().removedBecause(reason, claim);
+        removed.add(claim.state().list().snapshot(), claim.instance().key());
         if (!claim.isRemote()) {
             counters.countRemoved(reason);
         }

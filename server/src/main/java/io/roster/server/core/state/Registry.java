@@ -85,6 +85,7 @@ public final class Registry {
                         namesListeners,
                         ownDigests,
                         eurekaIds,
+                        lists.states().removed(),
                         epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);

@@ -71,6 +71,7 @@ public final class RegistryShard {
             List<ServiceNamesListener> namesListeners,
             SliceDigests own,
             EurekaIds eurekaIds,
+            RemovedInstances removed,
             long epoch) {
         this.loop = loop;
         this.counters = counters;
@@ -93,6 +94,7 @@ public final class RegistryShard {
                 counters,
                 new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
                 eurekaIds,
+                removed,
                 epoch);
     }
 

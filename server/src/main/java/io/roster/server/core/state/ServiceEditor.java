@@ -146,6 +146,7 @@ final class ServiceEditor implements EditableService {
 
     @Override
     public void deregisterAbandoned(Client client, InstanceKey sent) {
+        noteIfUnknown(sent);
         if (state != null) {
             Instance listed =
                     shard.addresses.corrected(settings(), client, new Instance(sent, 1, true, true, Map.of()));
@@ -156,6 +157,7 @@ final class ServiceEditor implements EditableService {
     @Override
     public void deregister(List<ClaimKey> keys) {
         List<Registration> claims = new ArrayList<>(keys.size());
+        keys.forEach(key -> noteIfUnknown(key.key()));
         for (ClaimKey key : keys) {
             Registration claim = find(key);
             if (claim.isRemote() && !claim.isLeased()) {
@@ -165,6 +167,13 @@ final class ServiceEditor implements EditableService {
             claims.add(claim);
         }
         claims.forEach(shard.remoteClaims::deregister);
+    }
+
+    /** A client may deregister an instance that it had before a restart, which consumers still keep. */
+    private void noteIfUnknown(InstanceKey key) {
+        if (state == null || state.instances().newest(key) == null) {
+            shard.removed.add(shard.services.snapshot(name), key);
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ final class ShardState {
     private final EndedServices ended = new EndedServices();
 
     final Claims claims;
+    final RemovedInstances removed;
     final RemoteClaims remoteClaims;
     final SelfPreservation selfPreservation;
     final Heartbeats heartbeats;
@@ -30,14 +31,16 @@ final class ShardState {
             RegistryCounters counters,
             ServiceDirectory services,
             EurekaIds eurekaIds,
+            RemovedInstances removed,
             long epoch) {
 
         this.loop = loop;
 
         this.counters = counters;
         this.services = services;
+        this.removed = removed;
 
-        this.claims = new Claims(loop, clock, limits, counters, eurekaIds, epoch);
+        this.claims = new Claims(loop, clock, limits, counters, eurekaIds, removed, epoch);
         this.remoteClaims = new RemoteClaims(loop, clock, limits, claims);
         this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);

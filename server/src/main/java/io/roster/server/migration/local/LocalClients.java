@@ -9,9 +9,9 @@ import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.IpPortBasedClient;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.Registration;
 import io.roster.server.migration.source.SourceLoad;
 import io.roster.server.push.Fanouts;
@@ -24,7 +24,7 @@ public final class LocalClients {
     private final ClientManager clients;
     private final Fanouts fanouts;
     private final ListeningClients listeners;
-    private final StartupGrace startupGrace;
+    private final ListStates lists;
     private final BiConsumer<String, HostAndPort> redirector;
 
     /** The redirector asks a Nacos client of this server, by its id, to connect to an address. */
@@ -32,12 +32,12 @@ public final class LocalClients {
             ClientManager clients,
             Fanouts fanouts,
             ListeningClients listeners,
-            StartupGrace startupGrace,
+            ListStates lists,
             BiConsumer<String, HostAndPort> redirector) {
         this.clients = clients;
         this.fanouts = fanouts;
         this.listeners = listeners;
-        this.startupGrace = startupGrace;
+        this.lists = lists;
         this.redirector = redirector;
     }
 
@@ -86,7 +86,7 @@ public final class LocalClients {
 
     /** Whether some clients may not have returned since this server started. */
     public boolean mayMissInstances() {
-        return startupGrace.mayMissInstances();
+        return lists.isIncomplete();
     }
 
     public ReplicaOwners newReplicaOwners(String origin, long nowMs) {

@@ -4,9 +4,11 @@ package io.roster.server.protocol.dns;
 
 import io.roster.server.client.ClientHosts;
 import io.roster.server.core.model.ListConsumer.Dialect;
+import io.roster.server.core.model.ListState;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.Registry;
 import io.roster.server.security.AccessControl;
 import io.roster.server.text.ListingText;
@@ -16,7 +18,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.HINFORecord;
@@ -51,8 +52,6 @@ public final class DnsServer implements DnsHandler {
     private final ServiceRecords records;
     private final AnswerLimit limit;
     private final LongAdder queries;
-    private final BooleanSupplier mayMissInstances;
-    private final BooleanSupplier hasOldLists;
 
     /** The cached records of a type. */
     private record RecordsKey(int type) {}
@@ -60,19 +59,9 @@ public final class DnsServer implements DnsHandler {
     /**
      * @param self the address of this server
      * @param queries counts the queries
-     * @param mayMissInstances whether services may exist that this server does not know
-     * @param hasOldLists whether all its lists may be wrong
      */
     public DnsServer(
-            Registry registry,
-            AccessControl access,
-            DnsSettings settings,
-            InetAddress self,
-            LongAdder queries,
-            BooleanSupplier mayMissInstances,
-            BooleanSupplier hasOldLists) {
-        this.hasOldLists = hasOldLists;
-        this.mayMissInstances = mayMissInstances;
+            Registry registry, AccessControl access, DnsSettings settings, InetAddress self, LongAdder queries) {
         this.services = new ServiceIndex(settings.hiddenNamespaces(), access);
         this.registry = registry;
         this.settings = settings;
@@ -142,8 +131,9 @@ public final class DnsServer implements DnsHandler {
         if (zone == null || isTransfer || query.dclass() != DClass.IN) {
             return Rcode.REFUSED;
         }
+        ListStates lists = registry.lists().states();
         DnsNode node = zones.find(query.name(), zone);
-        if (hasOldLists.getAsBoolean() || (node == DnsNode.Other.MISSING && mayMissInstances.getAsBoolean())) {
+        if (lists.current() == ListState.STALE || (node == DnsNode.Other.MISSING && lists.mayLackServices())) {
             // Resolvers would remember that the name does not exist. Now they ask another server, or use what they
             // have.
             return Rcode.SERVFAIL;

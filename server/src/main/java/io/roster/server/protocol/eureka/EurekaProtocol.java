@@ -10,6 +10,7 @@ import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ReadIndex;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
@@ -41,7 +42,7 @@ public final class EurekaProtocol implements Feature {
 
     private final AccessControl access;
     private final PrincipalUsages usages;
-    private final StartupGrace startupGrace;
+    private final ListStates lists;
     private final ReadIndex readIndex;
     private final Catalogs catalogs;
     private final LookupCalls lookups;
@@ -62,9 +63,9 @@ public final class EurekaProtocol implements Feature {
         Registry registry = commands.registry();
         this.access = commands.access();
         this.usages = clients.usages();
-        this.startupGrace = startupGrace;
         this.readIndex = readIndex;
         this.catalogs = new Catalogs(registry, access, namespace, workers);
+        this.lists = registry.lists().states();
         this.api = new EurekaApi(access.authenticator());
         var registrations = new EurekaRegistrations(commands, clients, namespace);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
@@ -76,7 +77,8 @@ public final class EurekaProtocol implements Feature {
                 registrations,
                 new AddressConflicts(registry, registrations),
                 deregistrations,
-                clients::situation);
+                clients::situation,
+                registry.histories().wallClockMs());
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(new PollingClients(registry, namespace)::delayOf);
         startupGrace.awaitLateClients(RETURN_MS);
@@ -151,10 +153,7 @@ public final class EurekaProtocol implements Feature {
     private void read(Router router, String path, RequestCall call) {
         router.add("GET", path, api, Permission.READ_ANY, exchange -> {
             usages.countRequest(exchange.caller().authenticatedName());
-            startupGrace.checkCaughtUp();
-            if (startupGrace.mayMissInstances()) {
-                throw startupGrace.refusal();
-            }
+            lists.requireComplete();
             if (readIndex.mayBeStale()) {
                 exchange.setHeader(StaleReads.HEADER, "true");
             }

@@ -31,7 +31,8 @@ record LeaseCalls(
         EurekaRegistrations registrations,
         AddressConflicts conflicts,
         Deregistrations deregistrations,
-        Supplier<Situation> situation) {
+        Supplier<Situation> situation,
+        long startedAtMs) {
 
     /** The time of the client's latest change in a request, or 0. */
     static long changedAtMs(Exchange exchange) {
@@ -59,8 +60,15 @@ record LeaseCalls(
      * crash. A registration that is older than the heartbeat is never renewed, so one at a former address expires.
      */
     void renew(Exchange exchange, String app, String id) {
-        List<Registration> found = EurekaRegistrations.latest(registrations.find(exchange, app, id));
         long changedAtMs = changedAtMs(exchange);
+        // A new client may also send a heartbeat before it registers, but it is not older than the server.
+        if (registry.lists().states().isFirstStart()
+                && changedAtMs < startedAtMs
+                && registrations.permitted(exchange, Role.READ, app, id).isEmpty()
+                && registrations.permitted(exchange, Role.WRITE, app, id).isEmpty()) {
+            registry.lists().states().onReturningClient();
+        }
+        List<Registration> found = EurekaRegistrations.latest(registrations.find(exchange, app, id));
         if (found.stream()
                 .anyMatch(each -> EurekaRegistrations.fields(each).state().changedAtMs() < changedAtMs)) {
             throw registerAgain(id);

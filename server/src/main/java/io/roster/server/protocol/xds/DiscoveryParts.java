@@ -4,7 +4,6 @@ package io.roster.server.protocol.xds;
 
 import io.roster.server.admin.clients.DiscoveryClients;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
@@ -27,7 +26,6 @@ record DiscoveryParts(
         AccessControl access,
         ClientManager clients,
         Fanouts fanouts,
-        StartupGrace startupGrace,
         Budget listening,
         StreamLimits limits,
         DiscoveryClients discoveryClients,

@@ -231,8 +231,9 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         if (revision != null && revision >= 0) {
             return revision;
         }
-        boolean isKept = !version.isEmpty() && parts.startupGrace().mayMissInstances();
-        return isKept ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
+        return version.isEmpty()
+                ? Outbox.HAVE_NOTHING
+                : Outbox.haveOfOtherEpoch(parts.registry(), EndpointEncoder.epochOf(version));
     }
 
     /** Removes names from a subscription. */

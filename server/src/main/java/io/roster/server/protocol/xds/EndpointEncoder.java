@@ -5,6 +5,7 @@ package io.roster.server.protocol.xds;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import io.roster.proto.xds.ClusterLoadAssignment;
@@ -41,6 +42,12 @@ enum EndpointEncoder implements Encoder {
     /** The version of a list: clients that come back with it need not get the list again. */
     static String version(long epoch, long revision) {
         return epoch + "." + revision;
+    }
+
+    /** The epoch of a version; -1 if it is from another kind of server. */
+    static long epochOf(String version) {
+        Long epoch = Longs.tryParse(version.substring(0, Math.max(0, version.indexOf('.'))));
+        return epoch == null ? -1 : epoch;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
 import io.roster.server.admin.clients.DiscoveryClients;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.state.Registry;
 import io.roster.server.protocol.Protocol;
@@ -35,7 +34,6 @@ public final class XdsServices implements Protocol {
             AccessControl access,
             ClientManager clients,
             Fanouts fanouts,
-            StartupGrace startupGrace,
             Budget listening,
             StreamLimits limits,
             DiscoveryClients discoveryClients) {
@@ -44,7 +42,6 @@ public final class XdsServices implements Protocol {
                 access,
                 clients,
                 fanouts,
-                startupGrace,
                 listening,
                 limits,
                 discoveryClients,

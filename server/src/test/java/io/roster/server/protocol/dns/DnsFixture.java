@@ -37,8 +37,6 @@ final class DnsFixture {
     private AccessControl access = AccessControl.off();
     private DnsServer server = server(0, false, 1_232);
 
-    boolean mayMissInstances;
-
     /** Replaces the server by one with other settings; the registry stays. */
     void configure(int answersPerSecond, boolean hasMetadata) {
         server = server(answersPerSecond, hasMetadata, 1_232);
@@ -66,9 +64,7 @@ final class DnsFixture {
                         answersPerSecond,
                         maxUdpBytes),
                 address("10.9.9.9"),
-                new LongAdder(),
-                () -> mayMissInstances,
-                () -> false);
+                new LongAdder());
     }
 
     static InetAddress address(String text) {

@@ -57,9 +57,7 @@ class DnsFuzzTest {
                     0,
                     1_232),
             CLIENT,
-            new LongAdder(),
-            () -> false,
-            () -> false);
+            new LongAdder());
 
     private static byte[] query(String name, int type) {
         Message query = Message.newQuery(Record.newRecord(Name.fromConstantString(name), type, DClass.IN));

@@ -288,7 +288,7 @@ class DnsServerTest {
     /** Resolvers would remember that the name does not exist. */
     @Test
     void aServiceThatMayOnlyBeLateIsAFailure() {
-        dns.mayMissInstances = true;
+        dns.node().registry().lists().states().watchCluster(() -> false, () -> true);
         dns.register("orders", "10.0.0.1:80");
 
         assertThat(dns.answer("bills.svc.roster", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);

@@ -183,7 +183,9 @@ final class NacosSession implements OutboundStream {
      * Java client ignores the response when it repeats its subscriptions, and nothing but their time marks them as repeated.
      */
     private boolean mayKeepEarlierList() {
-        return parts.startupGrace().mayMissInstances() && isJavaClient() && start.ageMs(loop.nowMs()) < RECONNECT_MS;
+        return parts.registry().lists().states().isIncomplete()
+                && isJavaClient()
+                && start.ageMs(loop.nowMs()) < RECONNECT_MS;
     }
 
     /** Any thread. */

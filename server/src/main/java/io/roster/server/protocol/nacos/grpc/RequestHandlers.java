@@ -8,7 +8,6 @@ import com.google.common.collect.Iterables;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
@@ -17,6 +16,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
@@ -63,7 +63,6 @@ public final class RequestHandlers {
     private final AuthorizedRegistry commands;
     private final AccessControl access;
     private final RegisteredSpellings spellings;
-    private final StartupGrace startupGrace;
     private final Deregistrations deregistrations;
     private final QueryCounts queries;
     private final NacosDecoder decoder;
@@ -109,7 +108,6 @@ public final class RequestHandlers {
             AuthorizedRegistry commands,
             AccessControl access,
             RegisteredSpellings spellings,
-            StartupGrace startupGrace,
             Deregistrations deregistrations,
             QueryCounts queries,
             NacosDecoder decoder,
@@ -119,7 +117,6 @@ public final class RequestHandlers {
         this.commands = commands;
         this.access = access;
         this.spellings = spellings;
-        this.startupGrace = startupGrace;
         this.deregistrations = deregistrations;
         this.queries = queries;
         this.decoder = decoder;
@@ -290,13 +287,14 @@ public final class RequestHandlers {
      * while lists may lack instances after a restart; clients keep what they have and ask again.
      */
     private void query(Request request, ServiceName service) {
-        startupGrace.checkCaughtUp();
-        if (startupGrace.mayMissInstances()) {
+        ListStates lists = registry.lists().states();
+        lists.rejectIfStale();
+        if (lists.isIncomplete()) {
             request.response()
                     .refuse(
                             GrpcErrorCode.SERVER_ERROR,
                             "the server has just started and its lists may be incomplete; subscribe, or try again in "
-                                    + startupGrace.remainingMs() + " ms");
+                                    + lists.retryAfterMs() + " ms");
             return;
         }
         queries.overNacosGrpc().increment();

@@ -5,7 +5,6 @@ package io.roster.server.protocol.nacos.grpc;
 import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigPermissions;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
@@ -32,7 +31,6 @@ public record SessionParts(
         Registry registry,
         AccessControl access,
         ClientManager clients,
-        StartupGrace startupGrace,
         Members members,
         Budget listening,
         StreamLimits limits,

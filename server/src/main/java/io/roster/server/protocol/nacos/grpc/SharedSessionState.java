@@ -27,9 +27,9 @@ record SharedSessionState(
         Registry registry = parts.registry();
         Map<Fanout, SessionKeepAlive> keepAlives = new HashMap<>();
         fanouts.all().forEach(fanout -> keepAlives.put(fanout, new SessionKeepAlive(fanout.loop())));
-        parts.startupGrace().whenOver(() -> keepAlives.values().forEach(SessionKeepAlive::endStartupGrace));
+        registry.lists().states().whenComplete(() -> keepAlives.values().forEach(SessionKeepAlive::endStartupGrace));
         parts.access().onChange(() -> keepAlives.values().forEach(SessionKeepAlive::reauthorize));
-        var watches = new FuzzyWatchIndex(new WatchedNames.Services(registry, parts.access(), parts.startupGrace()));
+        var watches = new FuzzyWatchIndex(new WatchedNames.Services(registry, parts.access()));
         registry.inheritance().onNames(watches::onChange);
         var configWatches =
                 new FuzzyWatchIndex(new WatchedNames.Configs(parts.store(), parts.permissions(), parts.returning()));

@@ -5,7 +5,6 @@ package io.roster.server.protocol.nacos.grpc;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterators;
 import io.roster.server.admin.configs.ConfigPermissions;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
@@ -55,7 +54,7 @@ sealed interface WatchedNames {
     void write(JsonGenerator json, ServiceName name, boolean exists, boolean isInBatch) throws IOException;
 
     /** The names of services. */
-    record Services(Registry registry, AccessControl access, StartupGrace startupGrace) implements WatchedNames {
+    record Services(Registry registry, AccessControl access) implements WatchedNames {
 
         @Override
         public Iterator<ServiceName> candidates(FuzzyPattern pattern) {
@@ -69,7 +68,7 @@ sealed interface WatchedNames {
 
         @Override
         public boolean mayBeIncomplete() {
-            return startupGrace.mayMissInstances();
+            return registry.lists().states().isIncomplete();
         }
 
         @Override

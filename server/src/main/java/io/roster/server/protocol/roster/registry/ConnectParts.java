@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.registry;
 
+import com.google.protobuf.ByteString;
 import io.roster.proto.v1.Have;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.ServerIdentity;
@@ -11,6 +12,7 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ListenerEndings;
+import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.protocol.roster.call.OpenStreams;
@@ -53,8 +55,22 @@ public record ConnectParts(
         if (have.getEpoch() == registry.epoch()) {
             return have.getRevision() >= 0 ? have.getRevision() : Outbox.HAVE_NOTHING;
         }
-        // A member's snapshot does not show that it has the instances of the other members.
-        boolean isComplete = startupGrace.hasRestoredEverything() && members.equals(Members.NONE);
-        return isComplete || startupGrace.isOver() ? Outbox.HAVE_NOTHING : Outbox.HAVE_EARLIER_EPOCH;
+        return Outbox.haveOfOtherEpoch(registry, have.getEpoch());
+    }
+
+    /**
+     * Notes that a client gets a new session.
+     *
+     * @param former the session that it has asked for, or empty
+     * @return whether subscribers may keep its instances from before a restart
+     */
+    boolean onNewSession(ByteString former, ByteString session) {
+        ListStates lists = registry.lists().states();
+        lists.onNewSession(session.hashCode());
+        if (former.isEmpty()) {
+            return false;
+        }
+        lists.onUnknownSession(former.hashCode());
+        return lists.isIncomplete();
     }
 }

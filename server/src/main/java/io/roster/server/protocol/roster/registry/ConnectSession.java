@@ -23,8 +23,11 @@ import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ListState;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
+import io.roster.server.core.state.CallerLists;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Outbox;
@@ -271,7 +274,11 @@ final class ConnectSession {
         ServiceName service = parts.decoder().service(query.getService(), defaultNamespace);
         parts.access().authorize(caller, Role.READ, service, "query");
         View view = parts.decoder().view(query.getView());
-        replies.sendIfRoom(encoder.reply(id, parts.registry().lists().query(service, view, client), view));
+        CallerLists lists = parts.registry().lists();
+        ListState state = lists.states().current();
+        ServiceSnapshot list = lists.query(service, view, client);
+        replies.sendIfRoom(
+                encoder.reply(id, list, view, state, lists.states().removed().of(list)));
         parts.queries().overRoster().increment();
     }
 

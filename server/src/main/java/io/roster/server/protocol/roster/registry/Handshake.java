@@ -210,7 +210,7 @@ final class Handshake {
         if (!parts.clients().open(client)) {
             throw parts.clients().tooMany(client.info().principal());
         }
-        if (hasSession() && parts.startupGrace().mayMissInstances()) {
+        if (parts.onNewSession(hello.getSession(), session)) {
             // Subscribers keep its instances from before the restart, unless this server removes them.
             client.onReconnect(parts.registry().nowMs());
         }

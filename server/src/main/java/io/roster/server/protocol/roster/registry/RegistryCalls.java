@@ -38,9 +38,12 @@ import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
+import io.roster.server.core.model.ListState;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.CallerLists;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
@@ -218,6 +221,12 @@ public final class RegistryCalls {
         }
         var command = new RecordHeartbeat(service, claim, () -> client(service, key, caller));
         return execute(caller, command, Ack.Level.DEFAULT)
+                .whenComplete((outcome, failure) -> {
+                    if (failure instanceof RegistryException refusal
+                            && refusal.code() == RegistryException.Code.NOT_FOUND) {
+                        registry.lists().states().onUnknownLease(service, key);
+                    }
+                })
                 .thenApply(outcome -> HeartbeatResponse.newBuilder()
                         .setHeartbeatIntervalMs(outcome.result().intervalMs())
                         .build());
@@ -248,6 +257,9 @@ public final class RegistryCalls {
         access.authorize(caller, Role.READ, service, "ListInstances");
         View view = decoder.view(request.getView());
         queries.overRoster().increment();
-        return NativeEncoder.list(registry.lists().query(service, view, () -> Text.host(caller.from())), view);
+        CallerLists lists = registry.lists();
+        ListState state = lists.states().current();
+        ServiceSnapshot list = lists.query(service, view, () -> Text.host(caller.from()));
+        return NativeEncoder.list(list, view, state, lists.states().removed().of(list));
     }
 }

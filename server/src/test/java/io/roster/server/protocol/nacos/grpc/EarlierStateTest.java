@@ -60,7 +60,7 @@ class EarlierStateTest {
 
             server.client().register("orders", "10.0.0.2");
 
-            assertThat(server.node.node().startupGrace().mayMissInstances()).isTrue();
+            assertThat(server.node.registry().lists().states().isIncomplete()).isTrue();
             assertThat(consumer.received()).singleElement().asString().contains("10.0.0.1", "10.0.0.2");
         }
     }
@@ -75,7 +75,7 @@ class EarlierStateTest {
 
             server.client().register("orders", "10.0.0.1");
 
-            assertThat(server.node.node().startupGrace().mayMissInstances()).isTrue();
+            assertThat(server.node.registry().lists().states().isIncomplete()).isTrue();
             assertThat(consumer.received()).anyMatch(message -> message.contains("10.0.0.1"));
         }
     }

@@ -202,6 +202,7 @@ final class HeartbeatCalls {
         if (full != null && (present == null || full.moves(present))) {
             register(exchange, service, full, answer);
         } else if (present == null) {
+            registry.lists().states().onUnknownLease(service, claim.key());
             answer.accept(null);
         } else if (!present.isHealthy()) {
             // The application has registered the instance as unhealthy; in Nacos a heartbeat makes it healthy.

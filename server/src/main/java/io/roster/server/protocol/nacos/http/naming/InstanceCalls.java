@@ -175,6 +175,8 @@ final class InstanceCalls {
         exchange.answerWhen(registry.claimsAt(service, key.ip(), key.port()), claims -> {
             ClaimView found = InstanceSearch.find(claims, key, false);
             if (found == null) {
+                // Consumers may still keep it from before a restart.
+                registry.lists().states().removed().add(registry.snapshot(service), key);
                 exchange.data("ok");
                 return;
             }

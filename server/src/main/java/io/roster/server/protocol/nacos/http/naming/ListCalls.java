@@ -6,7 +6,6 @@ import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
@@ -36,7 +35,6 @@ final class ListCalls {
     private final Registry registry;
     private final AccessControl access;
     private final ClientManager clients;
-    private final StartupGrace startupGrace;
     private final RisingClock clock;
     private final QueryCounts queries;
     private final FormReader reader;
@@ -47,7 +45,6 @@ final class ListCalls {
             Registry registry,
             AccessControl access,
             ClientManager clients,
-            StartupGrace startupGrace,
             RisingClock clock,
             QueryCounts queries,
             FormReader reader,
@@ -56,7 +53,6 @@ final class ListCalls {
         this.registry = registry;
         this.access = access;
         this.clients = clients;
-        this.startupGrace = startupGrace;
         this.clock = clock;
         this.queries = queries;
         this.reader = reader;
@@ -80,7 +76,7 @@ final class ListCalls {
     /**
      * Version 1. A request with {@code udpPort} also subscribes the client to pushes by UDP. Such a client replaces its
      * whole list with the response, so after a restart of the server it would drop instances that have not registered
-     * again yet. If the server has not restored its state, it therefore refuses the request during startup grace, and the
+     * again yet. While lists are incomplete, the server therefore rejects the request, and the
      * client keeps its list.
      */
     void list(Exchange exchange, ServiceName service) {
@@ -90,10 +86,7 @@ final class ListCalls {
         int udpPort = udpPort(exchange);
         if (udpPort > 0) {
             boolean unused = access.polled().onPoll(exchange.caller(), subscription(service));
-        }
-        startupGrace.checkCaughtUp();
-        if (udpPort > 0 && startupGrace.mayMissMostInstances()) {
-            throw startupGrace.refusal();
+            registry.lists().states().requireComplete();
         }
         // The exchange drops its parameters with the response.
         ClientInfo subscriber =
@@ -136,6 +129,7 @@ final class ListCalls {
     }
 
     private ServiceSnapshot answer(Exchange exchange, ServiceName service, String clusters, View view, boolean isBare) {
+        registry.lists().states().rejectIfStale();
         queries.overHttp().increment();
         long nowMs = clock.nowMs();
         ServiceSnapshot snapshot = registry.lists()

@@ -15,7 +15,6 @@ import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.admin.services.ServiceOperations;
 import io.roster.server.client.ClientManager;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
@@ -60,7 +59,6 @@ public final class NamingRoutes implements NacosRoutes {
             AuthorizedRegistry commands,
             AccessControl access,
             ClientManager clients,
-            StartupGrace startupGrace,
             Deregistrations deregistrations,
             DurableDrains drains,
             QueryCounts queries,
@@ -78,8 +76,8 @@ public final class NamingRoutes implements NacosRoutes {
         this.groups = groups;
         this.instances = new InstanceCalls(
                 registry, commands, clients, spellings, deregistrations, reader, kinds, search, writtenBack);
-        this.lists = new ListCalls(
-                registry, access, clients, startupGrace, registry.clock().rising(), queries, reader, switches, udp);
+        this.lists =
+                new ListCalls(registry, access, clients, registry.clock().rising(), queries, reader, switches, udp);
         this.heartbeats =
                 new HeartbeatCalls(registry, commands, access, clients, spellings, reader, switches, instances);
         this.statuses = new StatusCalls(registry, commands, access, healthOperations, reader, search);

@@ -5,7 +5,6 @@ package io.roster.server.protocol.nacos.http.server;
 import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.admin.metrics.ScrapeTarget;
 import io.roster.server.admin.metrics.ScrapeTargets;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.state.Registry;
 import io.roster.server.protocol.nacos.http.call.FormReader;
@@ -23,19 +22,12 @@ final class MetricsCalls {
 
     private final Registry registry;
     private final AccessControl access;
-    private final StartupGrace startupGrace;
     private final Supplier<Metrics> metrics;
     private final FormReader reader;
 
-    MetricsCalls(
-            Registry registry,
-            AccessControl access,
-            StartupGrace startupGrace,
-            Supplier<Metrics> metrics,
-            FormReader reader) {
+    MetricsCalls(Registry registry, AccessControl access, Supplier<Metrics> metrics, FormReader reader) {
         this.registry = registry;
         this.access = access;
-        this.startupGrace = startupGrace;
         this.metrics = metrics;
         this.reader = reader;
     }
@@ -50,8 +42,7 @@ final class MetricsCalls {
         String[] parts = exchange.parameters().text(PATH, "").split("/", 5);
         String namespace = parts.length > 1 ? reader.namespaceId(parts[1]) : null;
         String service = parts.length > 3 ? parts[3] : null;
-        new ScrapeTargets(registry, access, startupGrace)
-                .send(exchange, namespace, service, (name, instance) -> target(instance));
+        new ScrapeTargets(registry, access).send(exchange, namespace, service, (name, instance) -> target(instance));
     }
 
     private static ScrapeTarget target(Instance instance) {

@@ -13,7 +13,6 @@ import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.clients.ClientOperations;
 import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.admin.namespaces.NamespaceOperations;
-import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.state.Registry;
@@ -45,7 +44,6 @@ public final class ServerRoutes implements NacosRoutes {
             RouteGroups groups,
             Registry registry,
             AccessControl access,
-            StartupGrace startupGrace,
             Members members,
             Supplier<ServerState> state,
             StreamLimits streamLimits,
@@ -66,7 +64,7 @@ public final class ServerRoutes implements NacosRoutes {
                 namespaceOperations, reader, store, NacosNamespaceCalls.Version.VERSIONS_1_AND_2);
         this.namespacesOfVersion3 =
                 new NacosNamespaceCalls(namespaceOperations, reader, store, NacosNamespaceCalls.Version.VERSION_3);
-        this.metrics = new MetricsCalls(registry, access, startupGrace, metrics, reader);
+        this.metrics = new MetricsCalls(registry, access, metrics, reader);
     }
 
     @Override
