@@ -17,10 +17,12 @@ public final class Fanouts {
 
     private final List<Fanout> all;
     private final LostSubscribers lost = new LostSubscribers();
+    private final ReturningSubscribers returning;
     private final AtomicInteger next = new AtomicInteger();
 
     /** Creates a fanout for each loop. */
     public Fanouts(Registry registry, List<? extends EventLoop> loops) {
+        this.returning = new ReturningSubscribers(loops.get(0));
         this.all = loops.stream()
                 .map(loop -> new Fanout(registry, loop, lost, new Deliveries(Deliveries.MAX / loops.size())))
                 .toList();
@@ -28,6 +30,10 @@ public final class Fanouts {
 
     public List<Fanout> all() {
         return all;
+    }
+
+    public ReturningSubscribers returning() {
+        return returning;
     }
 
     LostSubscribers lost() {
@@ -47,8 +53,9 @@ public final class Fanouts {
         return all.get(Math.floorMod(next.getAndIncrement(), all.size()));
     }
 
-    /** Stops all pushes. */
+    /** Stops all pushes, because the server is stopping. */
     public void mute() {
+        returning.onStopping();
         all.forEach(Fanout::mute);
     }
 

@@ -75,6 +75,15 @@ public final class Propagation {
      */
     public CompletableFuture<SubscriberReport> awaitUnlimited(
             ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
+        return returning().including(timeoutMs, leftMs -> awaitKnown(service, revision, leftMs, skipsSilent));
+    }
+
+    public ReturningSubscribers returning() {
+        return fanouts.returning();
+    }
+
+    private CompletableFuture<SubscriberReport> awaitKnown(
+            ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
         long deadlineMs = loop.nowMs() + timeoutMs;
         List<CompletableFuture<SubscriberReport>> all = new ArrayList<>(1);
         all.add(new Wait(service, () -> revision, deadlineMs, skipsSilent).start());
@@ -86,7 +95,7 @@ public final class Propagation {
 
     /** Completes with whether the subscribers have the present list in time; at once if none of them confirms lists. */
     public CompletableFuture<Boolean> awaitConfirmations(ServiceName service, long timeoutMs) {
-        return isConfirmed(service)
+        return needsConfirmation(service)
                 ? awaitUnlimited(service, registry.snapshot(service).revision(), timeoutMs, /* skipsSilent= */ true)
                         .thenApply(SubscriberReport::isComplete)
                 : CompletableFuture.completedFuture(true);
@@ -100,10 +109,11 @@ public final class Propagation {
         return isBehind ? Long.MAX_VALUE : list.revision();
     }
 
-    /** Whether a subscriber of a service on this server confirms lists, also one that has just lost its connection. */
-    public boolean isConfirmed(ServiceName service) {
+    /** Whether a subscriber of a service on this server confirms lists, or one that does may be about to return. */
+    public boolean needsConfirmation(ServiceName service) {
         return hasConfirmingSubscriber(service)
-                || registry.inheritance().heirs(service).stream().anyMatch(this::hasConfirmingSubscriber);
+                || registry.inheritance().heirs(service).stream().anyMatch(this::hasConfirmingSubscriber)
+                || returning().areExpected();
     }
 
     private boolean hasConfirmingSubscriber(ServiceName service) {

@@ -56,7 +56,7 @@ public record SubscriberReport(
         for (SubscriberReport report : reports) {
             subscribers += report.subscribers();
             behind += report.behind();
-            problems.add(report.problem());
+            problems.addAll(List.of(report.problem().split("; ", -1)));
             report.progress().forEach(each -> (each.state().isUpToDate() ? others : behindFirst).add(each));
         }
         behindFirst.addAll(others);

@@ -7,6 +7,8 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,15 +44,24 @@ public final class Deregistrations {
         this.rounds = new ConfirmationRounds(propagation, members, loop, waitMs);
     }
 
-    /** An acknowledgement that passes a refusal on at once, and a success after {@link #await}. */
+    /** An acknowledgement that waits for the subscribers, for a protocol that cannot report the result of that wait. */
     public <T extends @Nullable Object> Ack<T> confirming(ServiceName service, Ack<T> answer) {
         return outcome -> {
-            if (outcome.isApplied()) {
-                var unused = await(service).thenRun(() -> answer.doneSafely(outcome));
-            } else {
-                answer.done(outcome);
-            }
+            var unused = await(service, outcome).thenRun(() -> answer.doneSafely(outcome));
         };
+    }
+
+    /**
+     * Completes with false if the subscribers were waited for in vain. They are also waited for if the instance was already
+     * gone, because a client repeats its deregistration when its connection breaks during the wait.
+     */
+    public CompletableFuture<Boolean> await(ServiceName service, Outcome<?> outcome) {
+        if (outcome.isApplied()) {
+            return await(service);
+        }
+        return waitMs > 0 && outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)
+                ? awaitUncounted(service)
+                : CompletableFuture.completedFuture(true);
     }
 
     /** Completes with whether all subscribers have confirmed the present list in time. */
@@ -58,13 +69,16 @@ public final class Deregistrations {
         if (waitMs == 0) {
             return CompletableFuture.completedFuture(true);
         }
-        if (members.all().size() < 2 && !propagation.isConfirmed(service)) {
-            confirmed.increment();
+        return awaitUncounted(service)
+                .whenComplete((isConfirmed, failure) -> (isConfirmed ? confirmed : unconfirmed).increment());
+    }
+
+    private CompletableFuture<Boolean> awaitUncounted(ServiceName service) {
+        if (members.all().size() < 2 && !propagation.needsConfirmation(service)) {
             return CompletableFuture.completedFuture(true);
         }
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-            unconfirmed.increment();
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -72,7 +86,6 @@ public final class Deregistrations {
         var unused = rounds.await(service).thenAccept(result::complete);
         return result.whenComplete((isConfirmed, failure) -> {
             deadline.cancel();
-            (isConfirmed ? confirmed : unconfirmed).increment();
             waiting.decrementAndGet();
         });
     }

@@ -46,8 +46,8 @@ public final class SubscriberReports implements OtherSubscribers {
     /** What a call may take longer than the wait that it asks for. */
     private static final long CALL_MS = 500;
 
-    /** Subscribers of a server that has ended are connected to another one after this time, if they still run. */
-    private static final long RECONNECT_MS = 5_000;
+    /** The state of a member shows a broken connection within this time. */
+    private static final long NOTICE_MS = 1_000;
 
     /** Subscribers that work confirm a list within this time. The others must not hold other services back. */
     private static final long BRIEF_MS = 20;
@@ -73,23 +73,24 @@ public final class SubscriberReports implements OtherSubscribers {
         this.propagation = propagation;
         this.loop = loop;
         membership.questions().answerWith(this::behindHere);
+        var departures = new MemberDepartures(() -> membership.view().members(), loop);
+        propagation.returning().watchCluster(departures::describe);
     }
 
     @Override
     public CompletableFuture<Set<ServiceName>> behind(List<ServiceName> services) {
+        if (propagation.returning().areExpected()) {
+            return CompletableFuture.completedFuture(Set.copyOf(services));
+        }
         List<String> connected = new ArrayList<>();
         for (MemberView member : membership.view().members()) {
             if (member.state() == MemberView.State.CONNECTED) {
                 connected.add(member.name());
-            } else if (member.state() != MemberView.State.SELF && !isLongGone(member)) {
+            } else if (!member.isKnown() && member.state() != MemberView.State.ENDED && !member.countsAsLost()) {
                 return CompletableFuture.completedFuture(Set.copyOf(services));
             }
         }
         return membership.questions().ask(connected, services, log.committed());
-    }
-
-    private static boolean isLongGone(MemberView member) {
-        return member.state() == MemberView.State.ENDED ? member.stateMs() >= RECONNECT_MS : member.countsAsLost();
     }
 
     /** Answers {@link #behind} for the subscribers of this server. */
@@ -110,6 +111,11 @@ public final class SubscriberReports implements OtherSubscribers {
 
     @Override
     public CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isDeregistration) {
+        return propagation.returning().including(timeoutMs, leftMs -> askMembers(service, leftMs, isDeregistration));
+    }
+
+    private CompletableFuture<SubscriberReport> askMembers(
+            ServiceName service, long timeoutMs, boolean isDeregistration) {
         long startMs = loop.nowMs();
         long index = log.committed();
         List<String> connected = new ArrayList<>();
@@ -118,8 +124,7 @@ public final class SubscriberReports implements OtherSubscribers {
             switch (member.state()) {
                 case CONNECTED -> connected.add(member.name());
                 case COPYING, LOST -> reports.add(CompletableFuture.completedFuture(ofSilent(member)));
-                case ENDED -> reports.add(afterEnd(member, timeoutMs));
-                case SELF -> {}
+                case ENDED, SELF -> {}
             }
         }
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
@@ -153,7 +158,7 @@ public final class SubscriberReports implements OtherSubscribers {
                                         leftMs + CALL_MS)
                                 .thenApply(report -> report(name, report));
                     })
-                    .exceptionally(failure -> SubscriberReport.unknown("server " + name + " did not respond in time")));
+                    .exceptionallyCompose(failure -> afterFailedCall(name, startMs + timeoutMs)));
         }
         return Futures.all(reports).thenApply(SubscriberReport::sum);
     }
@@ -179,18 +184,12 @@ public final class SubscriberReports implements OtherSubscribers {
                 .orElse("");
     }
 
-    /** A member has ended. Its subscribers need a moment to connect to another one. */
-    private CompletableFuture<SubscriberReport> afterEnd(MemberView member, long timeoutMs) {
+    /** A call can fail before the member's state shows that it has ended, and that its subscribers must be waited for. */
+    private CompletableFuture<SubscriberReport> afterFailedCall(String member, long deadlineMs) {
         CompletableFuture<SubscriberReport> report = new CompletableFuture<>();
-        long leftMs = Math.max(0, RECONNECT_MS - member.stateMs());
         loop.after(
-                Math.min(leftMs, timeoutMs),
-                () -> report.complete(
-                        leftMs <= timeoutMs
-                                ? SubscriberReport.EMPTY
-                                : SubscriberReport.unknown("server " + member.name()
-                                        + " has just stopped or crashed; its subscribers may not have"
-                                        + " reconnected yet")));
+                Math.max(0, Math.min(NOTICE_MS, deadlineMs - loop.nowMs())),
+                () -> report.complete(SubscriberReport.unknown("server " + member + " did not respond in time")));
         return report;
     }
 

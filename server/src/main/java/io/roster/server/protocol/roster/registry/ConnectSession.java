@@ -197,8 +197,16 @@ final class ConnectSession {
     }
 
     private Ack<@Nullable Void> deregistered(long id, ServiceName service, Ack.Level level) {
-        Ack<@Nullable Void> answer = replies.answering(id, () -> {});
-        return level == Ack.Level.LOCAL ? answer : parts.deregistrations().confirming(service, answer);
+        if (level == Ack.Level.LOCAL) {
+            return replies.answering(id, () -> {});
+        }
+        replies.expect();
+        return outcome -> {
+            var unused = parts.deregistrations()
+                    .await(service, outcome)
+                    .thenAccept(isConfirmed -> replies.complete(
+                            () -> replies.send(ReplyWriter.replyTo(id, outcome).setUnconfirmed(!isConfirmed))));
+        };
     }
 
     /** Only the first such message of a stream can remove anything, and each would look at all its registrations. */

@@ -7,6 +7,7 @@ import io.roster.proto.v1.ServerMessage;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.grpc.EncodedMessage;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
@@ -80,12 +81,26 @@ final class ReplyWriter {
     }
 
     void refuse(long requestId, RegistryException refusal) {
-        send(Reply.newBuilder()
+        send(rejection(requestId, refusal));
+    }
+
+    static Reply.Builder replyTo(long requestId, Outcome<?> outcome) {
+        RegistryException refusal = outcome.refusal();
+        return refusal == null
+                ? Reply.newBuilder()
+                        .setRequestId(requestId)
+                        .setCode(Reply.Code.CODE_OK)
+                        .setRevision(outcome.revision())
+                : rejection(requestId, refusal);
+    }
+
+    private static Reply.Builder rejection(long requestId, RegistryException refusal) {
+        return Reply.newBuilder()
                 .setRequestId(requestId)
                 .setCode(ReplyCodes.of(refusal.code()))
                 .setMessage(refusal.text())
                 .setField(refusal.field())
-                .setRetryAfterMs(refusal.retryAfterMs()));
+                .setRetryAfterMs(refusal.retryAfterMs());
     }
 
     void send(Reply.Builder reply) {

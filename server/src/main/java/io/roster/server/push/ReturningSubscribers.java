@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.push;
+
+import io.roster.server.loop.EventLoop;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * Knows whether subscribers may be between two connections because a server has stopped or restarted. They still use their
+ * lists, but no server has their subscriptions, so no list counts as confirmed. Thread: any.
+ */
+public final class ReturningSubscribers {
+
+    /** Clients try to connect at least every 5 s, and Nacos clients subscribe up to 3 s later. */
+    private static final long AFTER_RESTART_MS = 8_000;
+
+    private static final long CHECK_MS = 100;
+
+    private final EventLoop loop;
+    private volatile BooleanSupplier hasJustStarted = () -> false;
+    private volatile Supplier<String> inCluster = () -> "";
+    private volatile boolean hadEarlierRun;
+    private volatile boolean isStopping;
+
+    ReturningSubscribers(EventLoop loop) {
+        this.loop = loop;
+    }
+
+    /** Clients can connect from now on. The startup grace can shorten their time to return, but not prolong it. */
+    public void onStart(BooleanSupplier isStartupGraceOver) {
+        long endMs = loop.nowMs() + AFTER_RESTART_MS;
+        hasJustStarted = () -> loop.nowMs() < endMs && !isStartupGraceOver.getAsBoolean();
+    }
+
+    /** Restored state or a returning client shows that this is not the first start. */
+    public void onEarlierRun() {
+        hadEarlierRun = true;
+    }
+
+    void onStopping() {
+        isStopping = true;
+    }
+
+    /** Sets the source of the event that makes subscribers change members now. It returns an empty string if there is none. */
+    public void watchCluster(Supplier<String> cause) {
+        inCluster = cause;
+    }
+
+    public boolean areExpected() {
+        return !cause().isEmpty();
+    }
+
+    /**
+     * Runs a check of the connected subscribers. If others are expected, it waits for them and runs the check again. If the
+     * timeout comes first, the report is incomplete.
+     *
+     * @param check gets the milliseconds that it may take
+     */
+    public CompletableFuture<SubscriberReport> including(
+            long timeoutMs, LongFunction<CompletableFuture<SubscriberReport>> check) {
+        long deadlineMs = loop.nowMs() + timeoutMs;
+        String before = cause();
+        return check.apply(timeoutMs).thenCompose(connected -> {
+            String cause = before.isEmpty() ? cause() : before;
+            if (cause.isEmpty()) {
+                return CompletableFuture.completedFuture(connected);
+            }
+            SubscriberReport absent = SubscriberReport.unknown(cause + ", so subscribers may not have reconnected yet");
+            CompletableFuture<Long> timeLeft = new CompletableFuture<>();
+            awaitReturn(deadlineMs, timeLeft);
+            return timeLeft.thenCompose(leftMs -> leftMs > 0
+                    ? including(leftMs, check)
+                    : CompletableFuture.completedFuture(SubscriberReport.sum(List.of(connected, absent))));
+        });
+    }
+
+    private String cause() {
+        String ofCluster = inCluster.get();
+        if (!ofCluster.isEmpty()) {
+            return ofCluster;
+        }
+        if (isStopping) {
+            return "a server is stopping";
+        }
+        return hadEarlierRun && hasJustStarted.getAsBoolean() ? "a server has just restarted" : "";
+    }
+
+    private void awaitReturn(long deadlineMs, CompletableFuture<Long> timeLeft) {
+        long leftMs = deadlineMs - loop.nowMs();
+        if (leftMs > 0 && areExpected()) {
+            loop.after(Math.min(CHECK_MS, leftMs), () -> awaitReturn(deadlineMs, timeLeft));
+        } else {
+            timeLeft.complete(leftMs);
+        }
+    }
+}
