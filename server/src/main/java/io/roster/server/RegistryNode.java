@@ -141,6 +141,10 @@ public final class RegistryNode implements AutoCloseable {
         lists.onRestored(earlier);
         lists.onGraceStarted(startupGrace::remainingMs);
         startupGrace.start(lists::isIncomplete);
+        fanouts.returning().onStart(startupGrace::isOver);
+        if (earlier == EarlierState.RESTORED || earlier == EarlierState.OUTDATED) {
+            fanouts.returning().onEarlierRun();
+        }
         long periodMs = settings.healthCheckPeriodMs();
         for (RegistryShard shard : registry.shards()) {
             timers.add(HealthCheckScheduler.start(

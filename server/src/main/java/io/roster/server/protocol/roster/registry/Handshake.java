@@ -214,6 +214,9 @@ final class Handshake {
             // Subscribers keep its instances from before the restart, unless this server removes them.
             client.onReconnect(parts.registry().nowMs());
         }
+        if (hasSession()) {
+            parts.fanouts().returning().onEarlierRun();
+        }
         return new NewClient(client, session);
     }
 
