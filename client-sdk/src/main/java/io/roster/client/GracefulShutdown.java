@@ -79,11 +79,11 @@ final class GracefulShutdown {
             disconnect();
             return;
         }
-        EventLoop.Timer timeout = loop.schedule(parts.calls().isOffline() ? 0 : DEREGISTRATION_TIMEOUT_MS, () -> {
-            if (deregistered.complete(null)) {
-                log.warn(
-                        "closing without a confirmed deregistration, so consumers may still call this client's instances; {}",
-                        connector.status().summary());
+        EventLoop.Timer timeout = loop.schedule(DEREGISTRATION_TIMEOUT_MS, () -> giveUp(deregistered));
+        connector.hurry(deregistered, () -> {
+            // A server that was there a moment ago may be restarting.
+            if (parts.calls().isOffline()) {
+                giveUp(deregistered);
             }
         });
         var unused = deregistered.thenRunAsync(
@@ -92,6 +92,14 @@ final class GracefulShutdown {
                     disconnect();
                 },
                 loop::execute);
+    }
+
+    private void giveUp(CompletableFuture<Void> deregistered) {
+        if (deregistered.complete(null)) {
+            log.warn(
+                    "closing without a confirmed deregistration, so consumers may still call this client's instances; {}",
+                    connector.status().summary());
+        }
     }
 
     private void disconnect() {

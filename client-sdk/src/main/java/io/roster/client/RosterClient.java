@@ -57,6 +57,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
             + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     private final ClientSettings settings;
+    private final EventLoop loop;
     private final Runnable stopLoop;
     private final @Nullable ListenerThreads ownExecutor;
     private final Calls calls;
@@ -77,6 +78,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
             RandomGenerator random,
             Runnable stopLoop) {
         this.settings = settings;
+        this.loop = loop;
         this.stopLoop = stopLoop;
         ownExecutor = settings.listenerExecutor() == null ? new ListenerThreads(loop) : null;
         Executor listeners = ownExecutor == null ? Objects.requireNonNull(settings.listenerExecutor()) : ownExecutor;
@@ -267,8 +269,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
      * {@link RosterException.Code#CLOSED}. Calling this method again only waits for the first call.
      *
      * <p>Persistent instances stay. With {@link RosterClientBuilder#heartbeats}, instances stay until their leases
-     * expire, so deregister them first. If no server responds, the client logs a warning, and its instances may stay
-     * until its grace period ends.
+     * expire, so deregister them first. A disconnected client reconnects without delay. If no server responds, it logs a
+     * warning, and its instances may stay until its grace period ends. It also warns if a subscriber has not confirmed.
      *
      * <p>This method blocks for up to 3 s, also on an interrupted thread, and then waits for pending writes to the
      * local cache. A listener may call it.
@@ -294,6 +296,12 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private Call<Void> deregister(ServiceName service, Instance instance) {
         Call<Void> call = registrations.deregister(whole(service), instance);
         subscriptions.excuseCallingListener(() -> Set.of(whole(service)), call.answer());
+        loop.execute(() -> connector.hurry(call.answer(), () -> {
+            // The client repeats only the deregistration of an ephemeral instance after its call has failed.
+            if (instance.ephemeral()) {
+                calls.failIfOffline(call);
+            }
+        }));
         return call;
     }
 

@@ -4,11 +4,18 @@ package io.roster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.ClientMessage.BodyCase;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The steps and the time limits of a graceful shutdown. */
 final class ClosingTest {
@@ -68,5 +75,78 @@ final class ClosingTest {
         network.advance(0);
 
         assertThat(closed).isDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOfflineClientDeregistersAtOnceAtALearnedMemberThatHasLostItsSession(boolean closes) {
+        server.welcome =
+                server.welcome.toBuilder().addServers("b:1").addServers("c:1").build();
+        server.stream().drop();
+        network.advanceToReconnect();
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        network.stop("a:1");
+        network.advance(60_000);
+        FakeServer other = network.server("c:1");
+
+        CompletableFuture<Void> done = stop(closes);
+        network.advance(0);
+
+        assertThat(other.streams).hasSize(1);
+        assertThat(other.stream().received(BodyCase.DEREGISTER)).hasSize(1);
+        network.answer(done);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeregistrationIsRepeatedAtOnceIfItsStreamBreaks(boolean closes) {
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        server.answers = message -> message.hasDeregister() ? null : FakeServer.ok();
+        CompletableFuture<Void> done = stop(closes);
+        network.advance(100);
+
+        server.stream().drop();
+        network.advance(0);
+
+        assertThat(server.streams).hasSize(2);
+        assertThat(server.stream().received(BodyCase.DEREGISTER)).hasSize(1);
+        assertThat(done).isNotDone();
+    }
+
+    @Test
+    void anOfflineClientThatReachesNoServerFailsToDeregisterAtOnceAndBacksOffAgain() {
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        network.stop("a:1");
+        network.advance(60_000);
+        network.tried.clear();
+
+        assertThat(network.failureOf(stop(false), TestNetwork.TIMEOUT_MS))
+                .hasMessageContaining("no server can be reached");
+        assertThat(network.tried).hasSizeBetween(3, 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnconfirmedDeregistrationIsLogged(boolean closes) {
+        network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
+        server.answers = message -> FakeServer.ok().setUnconfirmed(true);
+        Logger log = (Logger) LoggerFactory.getLogger("io.roster.client");
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        log.addAppender(events);
+        Level level = log.getLevel();
+        log.setLevel(Level.WARN);
+        try {
+            network.answer(stop(closes));
+        } finally {
+            log.setLevel(level);
+            log.detachAppender(events);
+        }
+
+        assertThat(events.list).anyMatch(event -> event.toString().startsWith("[WARN] deregistered from orders"));
+    }
+
+    private CompletableFuture<Void> stop(boolean closes) {
+        return closes ? client.disconnect() : client.deregisterInstanceAsync("orders", "10.0.0.7", 1);
     }
 }

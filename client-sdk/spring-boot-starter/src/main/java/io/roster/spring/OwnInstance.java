@@ -177,13 +177,10 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         }
         observer.beforeStop();
         try {
-            CompletableFuture<Void> removal = reconcile();
-            // During a restart or a failover of the server, the client sends the request when it has reconnected.
-            if (!client.isOffline()) {
-                removal.get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
-                // Callers get the new list within milliseconds, but may have chosen this instance just before.
-                Thread.sleep(properties.stopDelay().toMillis());
-            }
+            // The client reconnects for this request. It fails early if it is offline and reaches no server.
+            reconcile().get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
+            // Callers get the new list within milliseconds, but may have chosen this instance just before.
+            Thread.sleep(properties.stopDelay().toMillis());
         } catch (ExecutionException | TimeoutException failure) {
             log.warn(
                     "Roster has not confirmed the deregistration of {}, so consumers may call this"

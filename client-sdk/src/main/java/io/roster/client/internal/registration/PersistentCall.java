@@ -32,6 +32,7 @@ final class PersistentCall extends Call<Void> {
 
     @Override
     protected @Nullable Void accepted(Reply reply) {
+        Registrations.warnIfUnconfirmed(request, reply);
         return null;
     }
 

@@ -134,7 +134,8 @@ public final class Registrations {
 
     /** Makes a new session hold what the program wants. */
     public void restore(Session ready) {
-        boolean mayHold = lifetime == Lifetime.HEARTBEATS || ready.welcome().getResumed();
+        // Subscribers may still have an instance that the server has lost, and a closing client must wait for them.
+        boolean mayHold = lifetime == Lifetime.HEARTBEATS || ready.welcome().getResumed() || isClosed();
         session = ready;
         cancelRetry();
         all.values().forEach(registration -> registration.onNewSession(mayHold));
@@ -322,9 +323,18 @@ public final class Registrations {
                     registration.server = onSuccess;
                 }
             }
+            warnIfUnconfirmed(request, reply);
             onReply.accept(reply);
             reconcile(registrations);
         });
+    }
+
+    static void warnIfUnconfirmed(ClientMessage.Builder request, Reply reply) {
+        if (reply.getUnconfirmed()) {
+            log.warn(
+                    "deregistered from {}, but not all subscribers have confirmed it, so consumers may still call the instance",
+                    request.getDeregister().getService().getName());
+        }
     }
 
     /** Whether the server now holds what the request wanted. */

@@ -69,6 +69,7 @@ public final class Connector implements Session.Owner {
     private final LearnedServers learned;
     private final RandomGenerator random;
     private final ReconnectDelays delays;
+    private final Urgency urgency;
     private final SessionListener listener;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -111,7 +112,8 @@ public final class Connector implements Session.Owner {
         this.random = random;
         this.listener = listener;
         nextGiven = random.nextInt(target.servers().size());
-        learned = new LearnedServers(loop, target, random, this::openLearned);
+        urgency = new Urgency(loop, target.servers().size());
+        learned = new LearnedServers(loop, target, random, urgency, this::openLearned);
         delays = new ReconnectDelays(loop, random);
     }
 
@@ -125,6 +127,33 @@ public final class Connector implements Session.Owner {
         assert loop.inLoop();
         retry = null;
         openGiven();
+    }
+
+    /**
+     * Connects without the usual delays while a deregistration waits.
+     *
+     * @param deregistration completes on the loop
+     * @param onUnreachable runs when each known address has failed, and after each further failure
+     */
+    public void hurry(CompletableFuture<?> deregistration, Runnable onUnreachable) {
+        assert loop.inLoop();
+        boolean wasUrgent = urgency.isActive();
+        urgency.add(deregistration, onUnreachable);
+        if (wasUrgent || !urgency.isActive()) {
+            return;
+        }
+        learned.startOver();
+        limitCandidate();
+        if (retry != null) {
+            retry.cancel();
+            connect();
+        }
+    }
+
+    private void limitCandidate() {
+        if (candidate != null && urgency.isActive()) {
+            candidate.endUnlessAcceptedWithin(Urgency.ACCEPT_TIMEOUT_MS);
+        }
     }
 
     private void openGiven() {
@@ -157,6 +186,7 @@ public final class Connector implements Session.Owner {
         try {
             candidate = new Session(loop, address, channels.open(address), target.identity(), this);
             candidate.open(nextHello(), hasFailed);
+            limitCandidate();
         } catch (RuntimeException e) {
             log.warn("cannot connect to {}", address, e);
             candidate = null;
@@ -290,8 +320,8 @@ public final class Connector implements Session.Owner {
                 + goAway.getMessage();
         log.info("{}", lastError);
         boolean knowsAnother = target.servers().size() > 1 || !learned.isEmpty();
-        retry = loop.schedule(
-                knowsAnother ? delays.beforeMove() : delays.beforeReturn(goAway.getReconnectDelayMs()), this::connect);
+        long delayMs = knowsAnother ? delays.beforeMove() : delays.beforeReturn(goAway.getReconnectDelayMs());
+        retry = loop.schedule(urgency.shorten(delayMs), this::connect);
     }
 
     @Override
@@ -336,10 +366,15 @@ public final class Connector implements Session.Owner {
         if (isClosing) {
             completeIfClosed();
         } else if (isInUse) {
+            updateStatus();
+            urgency.onFailure(learned.haveAllFailed());
             openLearned();
             // A server's request for a delay does not hold for other addresses.
             long requestedMs = target.servers().equals(List.of(session.address())) ? retryAfterMs : 0;
-            retryLater(() -> session.hasReachedServer() ? delays.afterEnd(requestedMs) : delays.afterUnreachable());
+            retryLater(() -> {
+                long delayMs = session.hasReachedServer() ? delays.afterEnd(requestedMs) : delays.afterUnreachable();
+                return requestedMs > 0 ? delayMs : urgency.shorten(delayMs);
+            });
         }
         updateStatus();
     }

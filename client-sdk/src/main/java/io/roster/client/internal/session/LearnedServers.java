@@ -42,6 +42,7 @@ final class LearnedServers {
     private final EventLoop loop;
     private final Connector.Target target;
     private final RandomGenerator random;
+    private final Urgency urgency;
     private final Runnable onFound;
 
     /** The next search begins with the first. */
@@ -49,15 +50,17 @@ final class LearnedServers {
 
     private @Nullable Contact contact;
     private boolean hasResponded;
+    private boolean hasSearchFailed;
 
     /** Starts a search or, while there is a contact, ends its probe. */
     private EventLoop.Timer timer = () -> {};
 
     /** @param onFound is called when {@link #take} has a result */
-    LearnedServers(EventLoop loop, Connector.Target target, RandomGenerator random, Runnable onFound) {
+    LearnedServers(EventLoop loop, Connector.Target target, RandomGenerator random, Urgency urgency, Runnable onFound) {
         this.loop = loop;
         this.target = target;
         this.random = random;
+        this.urgency = urgency;
         this.onFound = onFound;
     }
 
@@ -96,6 +99,18 @@ final class LearnedServers {
         }
     }
 
+    /** Forgets earlier failures, also those of a search that is running. */
+    void startOver() {
+        hasSearchFailed = false;
+        if (contact != null && !hasResponded) {
+            probe(addresses.size());
+        }
+    }
+
+    boolean haveAllFailed() {
+        return isEmpty() || hasSearchFailed;
+    }
+
     /** Hands over the member that has responded, if there is one. */
     @Nullable
     Contact take() {
@@ -120,12 +135,13 @@ final class LearnedServers {
     private void probe(int remaining) {
         endSearch();
         if (remaining == 0 || isEmpty()) {
+            hasSearchFailed = true;
             return;
         }
         ServerAddress address = addresses.remove();
         addresses.add(address);
         Runnable next = () -> probe(remaining - 1);
-        timer = loop.schedule(Session.CONNECT_TIMEOUT_MS, next);
+        timer = loop.schedule(urgency.isActive() ? Urgency.ACCEPT_TIMEOUT_MS : Session.CONNECT_TIMEOUT_MS, next);
         try {
             contact = new Contact(address, target.channels().open(address));
             callHealthCheck(contact, next);
@@ -160,6 +176,7 @@ final class LearnedServers {
         } else {
             timer.cancel();
             hasResponded = true;
+            hasSearchFailed = false;
             onFound.run();
         }
     }

@@ -142,6 +142,15 @@ public final class Session {
         login.start(this::sendHello, this::end);
     }
 
+    /** Gives the attempt up early if no server accepts the connection. One that has accepted it keeps its time. */
+    void endUnlessAcceptedWithin(long timeoutMs) {
+        loop.schedule(timeoutMs, () -> {
+            if (state == State.OPENING && channel.getState(false) != ConnectivityState.READY) {
+                onTimeout(timeoutMs);
+            }
+        });
+    }
+
     private void onTimeout(long afterMs) {
         end("the handshake timed out after " + afterMs + " ms");
     }

@@ -23,20 +23,15 @@ import org.springframework.context.ConfigurableApplicationContext;
 class StopDuringRestartTest {
 
     private static ConfigurableApplicationContext application;
+    private static ConfigurableApplicationContext offline;
 
     @RegisterExtension
     static final BeforeAllCallback startBothAndStopTheServer = test -> {
         RosterExtension roster = new RosterExtension();
         roster.beforeAll(test);
         try {
-            application = new SpringApplicationBuilder(CloudContractsTest.Application.class)
-                    .run(
-                            "--spring.application.name=leaving",
-                            "--server.address=127.0.0.1",
-                            "--server.port=0",
-                            "--roster.server=" + roster.address(),
-                            "--roster.timeout=1d",
-                            "--roster.cache.enabled=false");
+            application = start(roster, "1d");
+            offline = start(roster, "1s");
         } finally {
             roster.afterAll(test);
         }
@@ -51,5 +46,25 @@ class StopDuringRestartTest {
         application.close();
 
         assertThat(output).containsPattern("has not confirmed the deregistration of .*leaving.*TimeoutException");
+    }
+
+    @Test
+    void anOfflineApplicationTriesItsServersOnceMore(CapturedOutput output) {
+        await().atMost(Duration.ofMinutes(1)).until(offline.getBean(RosterClient.class)::isOffline);
+
+        offline.close();
+
+        assertThat(output).containsPattern("has not confirmed the deregistration of .*leaving.*RosterException");
+    }
+
+    private static ConfigurableApplicationContext start(RosterExtension roster, String timeout) {
+        return new SpringApplicationBuilder(CloudContractsTest.Application.class)
+                .run(
+                        "--spring.application.name=leaving",
+                        "--server.address=127.0.0.1",
+                        "--server.port=0",
+                        "--roster.server=" + roster.address(),
+                        "--roster.timeout=" + timeout,
+                        "--roster.cache.enabled=false");
     }
 }
