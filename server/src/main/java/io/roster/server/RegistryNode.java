@@ -83,20 +83,27 @@ public final class RegistryNode implements AutoCloseable {
                 loops.get(0)::nowMs);
         fanouts = new Fanouts(registry, loops);
         propagation = new Propagation(registry, fanouts);
+        healthChecks = new AtomicBoolean(settings.isHealthChecked());
+        activeChecks = new ActiveChecks(registry, settings.checks(), () -> healthChecks.get() && !isStopping);
+        missing = new MissingClients(
+                registry,
+                clients,
+                activeChecks,
+                settings.checks().rule(),
+                () -> startupGrace().isEndedEarly());
+        timers.add(loops.get(0).every(MissingClients.CHECK_MS, missing::check));
+        clients.elsewhere().whenRunEnds(missing::check);
+
+        ListStates lists = registry.lists().states();
+        LongSupplier failures = () -> clients.gracePeriods().failedReconnects() + refusedConnects.getAsLong();
         startupGrace = new StartupGrace(
                 loops.get(0),
                 settings.startupGraceMs(),
                 settings.maxStartupGraceMs(),
-                () -> clients.connectCount() + clients.gracePeriods().failedReconnects() + refusedConnects.getAsLong(),
-                clients::count);
-        healthChecks = new AtomicBoolean(settings.isHealthChecked());
-        activeChecks = new ActiveChecks(registry, settings.checks(), () -> healthChecks.get() && !isStopping);
-        missing = new MissingClients(
-                registry, clients, activeChecks, settings.checks().rule(), () -> false);
-        timers.add(loops.get(0).every(MissingClients.CHECK_MS, missing::check));
-        clients.elsewhere().whenRunEnds(missing::check);
-        
-        ListStates lists = registry.lists().states();
+                () -> clients.connectCount() + failures.getAsLong(),
+                clients::count,
+                new StartupGrace.Awaited(
+                        lists::knowsEarlierClients, missing::awaited, () -> missing.returned() + failures.getAsLong()));
         startupGrace.whenOver(lists::onGraceOver);
         lists.whenComplete(fanouts::onListsComplete);
         lists.removed().onUnlisted(fanouts::onUnlistedRemoval);

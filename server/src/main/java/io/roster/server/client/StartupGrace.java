@@ -16,9 +16,8 @@ import org.slf4j.LoggerFactory;
  * The time after a start in which clients of the earlier run reconnect. An instance that is missing from a list may
  * belong to a client that has not reconnected yet, and a restored instance may belong to a client that still will.
  *
- * <p>The length follows the clients: startup grace ends when hardly any client has connected for its quiet time. That is
- * long enough for the last clients to register their instances again; Nacos 3.x clients take up to 3 s. A few new clients
- * always connect to a large server, so up to one connect per {@value #IGNORED_PART} clients in the quiet time does not extend it.
+ * <p>It ends when there has been hardly any sign of an awaited client for its quiet time. A server that does not know
+ * whom to await takes each connect as such a sign. Up to one sign per {@value #IGNORED_PART} clients does not extend it.
  *
  * <p>Thread: any; it ends on its loop.
  */
@@ -45,9 +44,11 @@ public final class StartupGrace {
     private final long quietMs;
     private final long maxMs;
     private final LongSupplier connects;
+    private final Awaited awaited;
     private final IntSupplier clients;
     private final List<Runnable> tasks = new ArrayList<>();
     private volatile boolean isOver;
+    private volatile boolean isEndedEarly;
     private volatile LongSupplier connections = () -> 0;
     private volatile BooleanSupplier expectsRetries = () -> false;
     private volatile BooleanSupplier areListsIncomplete = () -> true;
@@ -76,12 +77,23 @@ public final class StartupGrace {
     private long stalledAtMs;
 
     /**
+     * The clients of the earlier run. Asked on the loop.
+     *
+     * @param areKnown whether the server knows them, from its snapshot or from other members
+     * @param remaining how many are still missing
+     * @param signs how often one has returned or failed to, or a limit has rejected a client that may be one
+     */
+    public record Awaited(BooleanSupplier areKnown, IntSupplier remaining, LongSupplier signs) {}
+
+    /**
      * @param quietMs it ends when hardly any client has connected for this time; 0: there is no startup grace
      * @param maxMs how long it lasts at most
      * @param connects how many clients have connected, have failed to reconnect or were refused for a rate limit, since the start
      * @param clients how many clients there are
      */
-    public StartupGrace(EventLoop loop, long quietMs, long maxMs, LongSupplier connects, IntSupplier clients) {
+    public StartupGrace(
+            EventLoop loop, long quietMs, long maxMs, LongSupplier connects, IntSupplier clients, Awaited awaited) {
+        this.awaited = awaited;
         this.loop = loop;
         this.quietMs = quietMs;
         this.maxMs = maxMs;
@@ -149,7 +161,14 @@ public final class StartupGrace {
 
     private void check() {
         long nowMs = loop.nowMs();
-        long connectsNow = connects.getAsLong() - connectsBefore;
+        long allConnects = connects.getAsLong() - connectsBefore;
+        boolean knowsAwaited = awaited.areKnown().getAsBoolean();
+        if (knowsAwaited && awaited.remaining().getAsInt() == 0) {
+            lastCheckMs = nowMs;
+            finishIf(nowMs - quietSinceMs >= quietMs, nowMs);
+            return;
+        }
+        long connectsNow = knowsAwaited ? awaited.signs().getAsLong() : allConnects;
         if (connectsNow > lastConnects) {
             lastConnectMs = nowMs;
         }
@@ -160,7 +179,7 @@ public final class StartupGrace {
             connectsWhenQuiet = lastConnects;
             quietSinceMs = lastCheckMs;
         }
-        if (countStalled(nowMs) || nowMs - lastCheckMs - quietMs / CHECKS >= LATE_MS) {
+        if (countStalled(allConnects, nowMs) || nowMs - lastCheckMs - quietMs / CHECKS >= LATE_MS) {
             // The server is overloaded, not quiet: clients give up before it reads their handshakes.
             quietSinceMs = nowMs;
         }
@@ -168,26 +187,35 @@ public final class StartupGrace {
         // In a large server, single clients may always connect, so that it cannot wait for the last one for ever.
         boolean isRegistering =
                 nowMs - lastConnectMs < Math.min(REDO_MS, quietMs) && nowMs - quietSinceMs < 2 * quietMs;
-        boolean isQuiet = nowMs - quietSinceMs >= quietMs && !isRegistering && !expectsRetries.getAsBoolean();
+        finishIf(nowMs - quietSinceMs >= quietMs && !isRegistering && !expectsRetries.getAsBoolean(), nowMs);
+    }
+
+    private void finishIf(boolean isQuiet, long nowMs) {
         if ((isQuiet && lateClientsLeftMs(nowMs) <= 0) || nowMs - startMs >= maxMs) {
             finish(nowMs);
         }
     }
 
     /** Counts the connections without a handshake once a second; true if there are many new ones. */
-    private boolean countStalled(long nowMs) {
+    private boolean countStalled(long allConnects, long nowMs) {
         if (nowMs - stalledAtMs < 1_000) {
             return false;
         }
         long before = stalled;
-        stalled = connections.getAsLong() - lastConnects;
+        stalled = connections.getAsLong() - allConnects;
         stalledAtMs = nowMs;
         return stalled - before >= STALLED_PER_SECOND;
     }
 
-    /** Ends it now, because an operator knows that all clients are back; has no effect if it is over. */
+    /** Ends it now, because an operator knows that all clients are back. */
     public void end() {
+        isEndedEarly = true;
         loop.execute(() -> finish(loop.nowMs()));
+    }
+
+    /** Whether an operator has said that no more clients will return. */
+    public boolean isEndedEarly() {
+        return isEndedEarly;
     }
 
     private void finish(long nowMs) {
@@ -203,7 +231,10 @@ public final class StartupGrace {
             due = List.copyOf(tasks);
             tasks.clear();
         }
-        log.info("startup grace ended after {} ms: {} clients have connected", nowMs - startMs, lastConnects);
+        log.info(
+                "startup grace ended after {} ms: {} clients have connected",
+                nowMs - startMs,
+                connects.getAsLong() - connectsBefore);
         due.forEach(StartupGrace::runSafely);
     }
 

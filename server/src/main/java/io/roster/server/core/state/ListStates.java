@@ -109,6 +109,11 @@ public final class ListStates {
         return earlier;
     }
 
+    /** Whether the snapshot or the other members have told this server which clients will return. */
+    public synchronized boolean knowsEarlierClients() {
+        return hasJoinedRunningCluster || earlier == EarlierState.RESTORED || earlier == EarlierState.OUTDATED;
+    }
+
     /** Whether registrations of this server's own earlier run may be missing. */
     public synchronized boolean mayLackRegistrations() {
         return !isGraceOver

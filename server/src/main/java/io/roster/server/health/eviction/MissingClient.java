@@ -52,7 +52,7 @@ final class MissingClient {
     /** By how much an outage has prolonged its time. */
     long prolongedMs;
 
-    /** Whether it was restored, and has neither returned nor registered its instances again as another client. */
+    /** Whether it was restored or has failed to reconnect, and has not registered its instances again. */
     boolean isAwaited;
 
     /** Whether it was evicted. Self-preservation may still hold its instances. */
@@ -64,7 +64,8 @@ final class MissingClient {
         this.graceMs = graceMs;
         this.message = message;
         this.watchedMs = nowMs;
-        this.isAwaited = absence.cause() == Cause.RESTORED;
+        this.isAwaited = absence.cause() == Cause.RESTORED
+                || (client instanceof ConnectionBasedClient stream && stream.isReconnecting(nowMs));
         this.kind = kindOf(client);
     }
 

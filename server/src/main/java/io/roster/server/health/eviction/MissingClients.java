@@ -105,7 +105,7 @@ public final class MissingClients {
                     Absence absence = client.absence();
                     if (absence != null && absence.cause() == Cause.RESTORED) {
                         long graceMs = client instanceof ConnectionBasedClient stream ? stream.gracePeriodMs() : 0;
-                        awaited++;
+
                         watch(client, absence, graceMs, "it did not reconnect after the restart of the server");
                     }
                 },
@@ -177,6 +177,7 @@ public final class MissingClients {
         }
         MissingClient added = new MissingClient(client, absence, graceMs, message, loop.nowMs());
         missing.put(client, added);
+        awaited += added.isAwaited ? 1 : 0;
         return added;
     }
 
