@@ -299,6 +299,26 @@ SPDX-License-Identifier: Apache-2.0
   </build>
 
   <profiles>
+    <!-- Tests start this application, so Maven must build it first. -->
+    <profile>
+      <id>starter</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>starter-program-4</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+
     <!-- The tests of the packages. These modules stand here so that Maven builds them first. -->
     <profile>
       <id>full</id>

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """An application of the reference deployment, with the Nacos client 3 for Python.
 
-ApplicationProgram.java describes its arguments, commands and output.
+ApplicationProgram.java describes its arguments, commands and output, and ApplicationProcess.java its variables.
 """
 
 import asyncio
@@ -18,7 +18,9 @@ from replaced_connections import fail_calls_on_replaced_connections
 from v2 import nacos
 from v2.nacos.utils.net_util import NetUtils
 
-SERVICES = ("orders", "billing")
+SERVICES = os.getenv("APP_SERVICES", "orders,billing").split(",")
+CONFIG = os.getenv("APP_CONFIG", "shop.properties")
+WEIGHT = int(os.getenv("APP_WEIGHT", "10"))
 CALL_INTERVAL_S = 0.25
 TIMEOUT_S = 30
 
@@ -88,8 +90,13 @@ async def main(registry: str, namespace: str, password: str, name: str, service:
     # The client has no setting for its own address, and finds none on a machine that has only loopback.
     NetUtils.get_local_ip = lambda: ip
     settings = nacos.ClientConfig(
-        registry, namespace_id=namespace, username=namespace, password=password, app_name=name
+        registry, namespace_id=namespace, username=os.getenv("APP_USER", namespace), password=password, app_name=name
     )
+    if ca := os.getenv("APP_CA"):
+        # With TLS, the client always reads a certificate of its own, even if the server asks for none.
+        certificate, key = os.environ["APP_CERTIFICATE"], os.environ["APP_KEY"]
+        settings.set_tls_config(nacos.TLSConfig(enabled=True, ca_file=ca, cert_file=certificate, key_file=key))
+        settings.server_list = [f"https://{registry}"]
     settings.set_update_cache_when_empty(True)
     settings.set_timeout_ms(TIMEOUT_S * 1000)
     settings.set_grpc_config(nacos.GRPCConfig(grpc_timeout=TIMEOUT_S * 1000))
@@ -98,11 +105,11 @@ async def main(registry: str, namespace: str, password: str, name: str, service:
 
     own = {"service_name": service, "ip": ip, "port": int(port)}
     metadata = {"application": name, "zone": zone}
-    require(await naming.register_instance(nacos.RegisterInstanceParam(**own, weight=10, metadata=metadata)))
+    require(await naming.register_instance(nacos.RegisterInstanceParam(**own, weight=WEIGHT, metadata=metadata)))
     for each in SERVICES:
         listener = partial(print_list, each)
         await naming.subscribe(nacos.SubscribeServiceParam(service_name=each, subscribe_callback=listener))
-    await configs.add_listener("shop.properties", GROUP, print_config)
+    await configs.add_listener(CONFIG, GROUP, print_config)
 
     consumer = Consumer(naming, namespace)
     calls = asyncio.create_task(consumer.run())

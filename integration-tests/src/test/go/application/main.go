@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // An application of the reference deployment, with the Nacos client for Go.
-// ApplicationProgram.java describes its arguments, commands and output.
+// ApplicationProgram.java describes its arguments, commands and output, and ApplicationProcess.java its variables.
 package main
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"log"
@@ -33,7 +34,9 @@ const (
 )
 
 var (
-	services   = []string{"orders", "billing"}
+	services   = strings.Split(cmp.Or(os.Getenv("APP_SERVICES"), "orders,billing"), ",")
+	config     = cmp.Or(os.Getenv("APP_CONFIG"), "shop.properties")
+	weight     = must(strconv.ParseFloat(cmp.Or(os.Getenv("APP_WEIGHT"), "10"), 64))
 	httpClient = http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 )
 
@@ -61,10 +64,14 @@ func main() {
 	settings := vo.NacosClientParam{
 		ServerConfigs: []constant.ServerConfig{{IpAddr: registryIP, Port: registryPort}},
 		ClientConfig: &constant.ClientConfig{
-			NamespaceId: namespace, Username: namespace, Password: password, AppName: name,
+			NamespaceId: namespace, Username: cmp.Or(os.Getenv("APP_USER"), namespace), Password: password, AppName: name,
 			CacheDir: home + "/cache", LogDir: home + "/log",
 			TimeoutMs: uint64(timeout.Milliseconds()), UpdateCacheWhenEmpty: true,
 		},
+	}
+	if ca := os.Getenv("APP_CA"); ca != "" {
+		settings.ServerConfigs[0].Scheme = "https"
+		settings.ClientConfig.TLSCfg = constant.TLSConfig{Appointed: true, Enable: true, CaFile: ca}
 	}
 	naming, configs := must(clients.NewNamingClient(settings)), must(clients.NewConfigClient(settings))
 	for !naming.ServerHealthy() {
@@ -72,13 +79,13 @@ func main() {
 	}
 	ip, port := split(address)
 	accepted(naming.RegisterInstance(vo.RegisterInstanceParam{
-		ServiceName: service, Ip: ip, Port: port, Weight: 10, Enable: true, Healthy: true, Ephemeral: true,
+		ServiceName: service, Ip: ip, Port: port, Weight: weight, Enable: true, Healthy: true, Ephemeral: true,
 		Metadata: map[string]string{"application": name, "zone": zone},
 	}))
 	for _, each := range services {
 		check(naming.Subscribe(&vo.SubscribeParam{ServiceName: each, SubscribeCallback: listPrinter(naming, each)}))
 	}
-	check(configs.ListenConfig(vo.ConfigParam{DataId: "shop.properties", Group: "DEFAULT_GROUP", OnChange: printConfig}))
+	check(configs.ListenConfig(vo.ConfigParam{DataId: config, Group: "DEFAULT_GROUP", OnChange: printConfig}))
 
 	go func() {
 		for range time.Tick(callInterval) {

@@ -64,6 +64,12 @@ final class Expectations implements Closeable {
         });
     }
 
+    /** Prints a measurement, also to the standard output. */
+    void print(String line) {
+        steps.println(Instant.now() + " " + line);
+        System.out.println(line);
+    }
+
     @Override
     public void close() {
         steps.close();

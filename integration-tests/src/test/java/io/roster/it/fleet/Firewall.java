@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Divides the loopback interface into numbered machines, and drops packets between them.
+ * Divides the loopback interface into numbered machines, and drops or rejects packets between them.
  *
  * <p>All connections on loopback come from 127.0.0.1. So each machine's processes run in a Unix group of their own, and
  * nftables gives that group's connections the machine's address. All other processes are clients, including the test.
@@ -45,6 +45,7 @@ final class Firewall implements Closeable {
                     meta skgid %d-%d accept
                     ip daddr %s0/24 ct state new drop
                   }
+                  chain steering { type nat hook output priority -100; }
                   chain partition { type filter hook input priority 0; }
                 }
                 """.formatted(sources, FIRST_GROUP + 1, FIRST_GROUP + PROXY, NETWORK));
@@ -60,9 +61,22 @@ final class Firewall implements Closeable {
 
     /** Drops all packets between two addresses, also those of open connections. */
     void separate(String one, String other) throws IOException {
-        for (String pair : List.of(one + " . " + other, other + " . " + one)) {
-            nft("add rule ip roster partition ct reply ip saddr . ct reply ip daddr { " + pair + " } drop");
-        }
+        block(one, other, "drop");
+    }
+
+    /** Responds to all packets between two addresses with a reset, so that each side's ports seem closed to the other. */
+    void reject(String one, String other) throws IOException {
+        block(one, other, "tcp flags & rst == 0 reject with tcp reset");
+    }
+
+    /** Sends all new connections of proxies to one member. */
+    void steerTo(String member) throws IOException {
+        nft("add rule ip roster steering meta skgid %d ip daddr %s0/24 dnat to %s"
+                .formatted(FIRST_GROUP + PROXY, NETWORK, member));
+    }
+
+    void endSteering() throws IOException {
+        nft("flush chain ip roster steering");
     }
 
     void endPartition() throws IOException {
@@ -72,6 +86,11 @@ final class Firewall implements Closeable {
     @Override
     public void close() throws IOException {
         nft("delete table ip roster");
+    }
+
+    private static void block(String one, String other, String action) throws IOException {
+        nft("add rule ip roster partition ct reply ip saddr . ct reply ip daddr { %s . %s, %s . %s } %s"
+                .formatted(one, other, other, one, action));
     }
 
     private static boolean hasOwnNetwork() {

@@ -32,7 +32,7 @@ final class Fleet {
     private static final Duration NEWS = Duration.ofSeconds(150);
 
     /** It needs several results, so that a member that has forgotten them lists the instance for some seconds. */
-    private static final String FAILING_CHECK = "http:/;interval=2s;fall=3";
+    private static final String FAILING_CHECK = "http:/failing;interval=2s;fall=3";
 
     final Members members;
     final Oracle oracle = new Oracle();

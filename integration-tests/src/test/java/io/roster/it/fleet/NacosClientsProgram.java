@@ -42,6 +42,8 @@ final class NacosClientsProgram {
     /** Guarded by this. */
     private boolean hasList;
 
+    private volatile boolean isClosed;
+
     private NacosClientsProgram(String[] words, Map<String, String> login) throws Exception {
         id = words[1];
         ports = List.of(words[2].split(",", -1));
@@ -105,9 +107,24 @@ final class NacosClientsProgram {
             }
             naming.deregisterInstance(Provider.SERVICE, own);
             System.out.println("deregistered " + id);
+        } else if (command.equals("call")) {
+            while (!isClosed) {
+                System.out.println("called " + id + ' ' + failureOfCall());
+                Thread.sleep(Call.PAUSE_MS);
+            }
         } else if (command.equals("close")) {
+            isClosed = true;
             naming.shutDown();
             configs.shutDown();
+        }
+    }
+
+    private String failureOfCall() {
+        try {
+            Instance chosen = naming.selectOneHealthyInstance(Provider.SERVICE);
+            return Call.failureOf(chosen.getIp(), chosen.getPort()).orElse("");
+        } catch (NacosException | IllegalStateException noInstance) {
+            return noInstance.toString();
         }
     }
 

@@ -5,11 +5,11 @@ package io.roster.it.fleet;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Judges each list and each content that any consumer gets. Thread: any; guarded by this object's monitor. */
@@ -31,7 +31,7 @@ final class Oracle {
 
         private final String name;
         final ClientKind kind;
-        private final Set<Provider> dropped = new HashSet<>();
+        private final Map<Provider, Instant> dropped = new HashMap<>();
         private @Nullable Map<String, Double> list;
         private long content = -1;
 
@@ -59,12 +59,12 @@ final class Oracle {
             boolean isWrong = switch (state) {
                 case LISTED, HIDDEN -> !isRight(provider, next);
                 case JOINING -> keepsNews && had && !has;
-                case LEAVING -> keepsNews && has && dropped.contains(provider);
+                case LEAVING -> keepsNews && has && dropped.containsKey(provider);
             };
             if (isWrong) {
                 report(name + (has ? " has " : " lacks ") + provider + ", which is " + state);
             } else if (had && !has && state == Provider.State.LEAVING) {
-                dropped.add(provider);
+                dropped.put(provider, Instant.now());
             }
         }
 
@@ -81,9 +81,22 @@ final class Oracle {
         /** A consumer that has had a list must keep working. */
         void onError(String error) {
             synchronized (Oracle.this) {
-                if (list != null && views.contains(this)) {
+                if (isJudged()) {
                     report(name + ": " + error);
                 }
+            }
+        }
+
+        boolean isJudged() {
+            synchronized (Oracle.this) {
+                return list != null && views.contains(this);
+            }
+        }
+
+        /** When a leaving provider has left this consumer's list. */
+        Optional<Instant> droppedAt(Provider provider) {
+            synchronized (Oracle.this) {
+                return Optional.ofNullable(dropped.get(provider));
             }
         }
 

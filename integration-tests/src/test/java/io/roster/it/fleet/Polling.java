@@ -12,7 +12,11 @@ final class Polling implements Client {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
     Polling(Runnable task) {
-        var unused = thread.scheduleWithFixedDelay(task, 0, POLL_MS, TimeUnit.MILLISECONDS);
+        this(POLL_MS, task);
+    }
+
+    Polling(long pauseMs, Runnable task) {
+        var unused = thread.scheduleWithFixedDelay(task, 0, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -3,13 +3,22 @@
 package io.roster.it.fleet;
 
 import com.google.common.net.InetAddresses;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** An instance of the fleet's service. Its IP address identifies it. Thread: any. */
 final class Provider implements AutoCloseable {
 
     static final String SERVICE = "fleet";
+
+    /** All providers respond to a call with their namespace and service. */
+    static final String RESPONSE = "public/" + SERVICE;
 
     /** What consumers must see of an instance. */
     enum State {
@@ -41,17 +50,38 @@ final class Provider implements AutoCloseable {
         acceptor.start();
     }
 
-    /** To crash detection, the process runs. An HTTP check fails, because it gets no response. */
     private void accept() {
         while (true) {
             try {
-                socket.accept().close();
+                Socket connection = socket.accept();
+                Thread responder = new Thread(() -> respond(connection), ip);
+                responder.setDaemon(true);
+                responder.start();
             } catch (IOException closed) {
                 return;
             }
         }
     }
 
+    /** Only the path / gets a response, so an HTTP check of any other one fails. */
+    private static void respond(Socket connection) {
+        try (connection) {
+            List<String> head = new BufferedReader(
+                            new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .toList();
+            if (!head.isEmpty() && head.get(0).startsWith("GET / ")) {
+                String response = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(RESPONSE.length(), RESPONSE);
+                connection.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException | UncheckedIOException reset) {
+            // Health checks reset their connections, and a consumer counts its own failures.
+        }
+    }
+
+    /** Closes the port. Calls that it has accepted still get their responses. */
     @Override
     public void close() throws IOException {
         socket.close();

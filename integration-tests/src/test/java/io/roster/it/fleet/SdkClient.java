@@ -11,16 +11,19 @@ import io.roster.client.ServiceName;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Roster's SDK, with its defaults. */
-final class SdkClient implements Client {
+final class SdkClient implements CallingClient {
 
     private static final ServiceName SERVICE = ServiceName.of(Provider.SERVICE);
 
     private final Task task;
     private final RosterClient client;
     private final Polling polling;
+    private volatile @Nullable Polling calling;
 
     /** Confined to the polling thread. */
     private boolean hasStarted;
@@ -91,7 +94,29 @@ final class SdkClient implements Client {
     }
 
     @Override
+    public void countCalls(CallCounts.Counter counter) {
+        calling = new Polling(Call.PAUSE_MS, () -> {
+            try {
+                client.selectOneHealthyInstance(SERVICE)
+                        .ifPresentOrElse(
+                                chosen -> Call.failureOf(chosen.ip(), chosen.port())
+                                        .ifPresent(counter::onFailure),
+                                () -> counter.onFailure("no instance"));
+            } catch (RosterException failure) {
+                counter.onFailure(failure.toString());
+            }
+            counter.onCalls(1);
+        });
+    }
+
+    @Override
+    public void shutDown() {
+        close();
+    }
+
+    @Override
     public void close() {
+        Optional.ofNullable(calling).ifPresent(Polling::close);
         polling.close();
         client.close();
     }

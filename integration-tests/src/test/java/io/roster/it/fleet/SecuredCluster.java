@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
@@ -103,10 +104,11 @@ final class SecuredCluster implements Closeable {
         }
     }
 
-    void stop(int member) throws InterruptedException {
+    /** Sends SIGTERM. The future completes when the process has ended. */
+    CompletableFuture<Process> stop(int member) {
         Process process = Objects.requireNonNull(processes.get(member));
         process.destroy();
-        process.waitFor();
+        return process.onExit();
     }
 
     void kill(int member) throws InterruptedException {
@@ -117,12 +119,24 @@ final class SecuredCluster implements Closeable {
     List<String> providersAt(int member) throws IOException {
         List<String> ips = new ArrayList<>();
         for (JsonNode client : at(member).call("Operator/ListClients", "{}").path("clients")) {
-            if (client.path("registrations").asInt() > 0 && !client.has("disconnectedForMs")) {
+            boolean isShortLived = client.toString().contains(Arrivals.NAME);
+            if (!isShortLived && client.path("registrations").asInt() > 0 && !client.has("disconnectedForMs")) {
                 String request = "{'clientId': %s}".formatted(client.path("clientId"));
                 ips.addAll(at(member).call("Operator/GetClient", request).findValuesAsText("ip"));
             }
         }
         return ips;
+    }
+
+    /** The IP addresses of the healthy instances in a member's own list. */
+    List<String> listAt(int member) throws IOException {
+        return at(member)
+                .call("Registry/ListInstances", "{'service': {'name': '%s'}}".formatted(Provider.SERVICE))
+                .path("instances")
+                .valueStream()
+                .filter(each -> each.path("healthy").asBoolean())
+                .map(each -> each.path("ip").asText())
+                .toList();
     }
 
     @Override

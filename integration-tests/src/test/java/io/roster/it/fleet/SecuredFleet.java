@@ -5,129 +5,138 @@ package io.roster.it.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Closer;
-import io.roster.client.RosterClient;
-import io.roster.client.RosterClientBuilder;
-import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.manual.DocumentedProxy;
-import io.roster.it.fixture.nacos.NacosVersion;
-import io.roster.it.fixture.security.Secured;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applications that reach a {@link SecuredCluster} only through HAProxy, and the steps that events are made of. Each
- * application provides and consumes the service, and listens to the configuration. Used by one thread.
+ * application provides and calls the service, and listens to the configuration. Used by one thread.
  */
 final class SecuredFleet {
 
     /** From this size on, self-preservation could hide a wrong removal. */
     private static final int PROTECTED_SIZE = 10;
 
-    private static final Duration STEP = Duration.ofSeconds(40);
+    /** After a reconnect, the Python client takes up to 30 s to register and subscribe again. */
+    private static final Duration STEP = Duration.ofSeconds(60);
 
-    /** How an application connects. A new way needs a constant here and a line in {@link SecuredFleet#start}. */
-    enum Access {
-        SDK_WITH_TOKEN(ClientKind.SDK),
-        SDK_WITH_PASSWORD(ClientKind.SDK),
-        NACOS_2(ClientKind.NACOS_2);
+    /** The time for a consumer that has just chosen an instance to connect to it. */
+    private static final Duration CALLS_IN_FLIGHT = Duration.ofMillis(250);
 
-        final ClientKind kind;
-
-        Access(ClientKind kind) {
-            this.kind = kind;
-        }
-    }
-
-    record Application(Access access, Client client, Oracle.View view, Provider provider) {}
+    record Application(Access access, CallingClient client, Oracle.View view, Provider provider) {}
 
     final Firewall firewall;
     final SecuredCluster cluster;
     final DocumentedProxy proxy;
+    final CallCounts calls = new CallCounts();
 
     private final Oracle oracle = new Oracle();
     private final Expectations expectations;
-    private final ClientHost nacos;
+    private final SecuredClients clients;
+    private final Arrivals arrivals;
     private final List<Application> applications = new ArrayList<>();
 
+    /** A starter application and a Nacos client go through all events. The others last for one. */
+    private final List<Application> residents;
+
     private long content;
+    private @Nullable Polling memberWatch;
 
     /** Registers each part with the closer as it starts, so that a failed start leaves nothing behind. */
     SecuredFleet(Path folder, Closer closer) throws Exception {
         firewall = closer.register(new Firewall());
         expectations = closer.register(new Expectations(oracle, folder));
         cluster = closer.register(new SecuredCluster(folder));
+        clients = new SecuredClients(cluster, folder, closer);
         cluster.start(Members.ALL);
         proxy = cluster.startProxy("haproxy", text -> text);
         closer.register(() -> Files.write(folder.resolve("haproxy.log"), proxy.log()));
         closer.register(proxy::close);
 
-        List<String> options = new ArrayList<>(Secured.nacosTls(cluster.ca()));
-        options.add("-D" + NacosClientsProgram.HOST + "=https://" + SecuredCluster.PROXY_NAME);
-        nacos = new ClientHost(Clients.nacosWith(NacosVersion.V2_5_1.jars(), options.toArray(String[]::new)));
-        closer.register(() -> Files.write(folder.resolve("nacos.log"), nacos.output()));
-        closer.register(nacos::close);
-        nacos.useLogin(SecuredCluster.USER, Secured.PASSWORD);
-
         closer.register(oracle::closeProviders);
         closer.register(() -> applications.forEach(each -> each.client().close()));
         expect("the first write", () -> publish(cluster.atHttpsPort(proxy)));
-        start(Access.NACOS_2, proxy);
-        start(Access.NACOS_2, proxy);
+        arrivals = closer.register(new Arrivals(clients.sdkWithToken(proxy)));
+        residents = start(proxy, Access.STARTER, Access.NACOS_JAVA);
     }
 
-    /** Begins an event. Earlier ones have moved the clients, so each member gets its SDK providers again. */
-    void begin() {
-        for (Access access : List.of(Access.SDK_WITH_TOKEN, Access.SDK_WITH_PASSWORD)) {
-            expectations.expect(
-                    access + " at each member",
-                    Timeouts.PROCESS,
-                    () -> assertThat(spread(access)).isZero());
+    /** Begins an event with an SDK application at each member. Returns these, in the order of the members. */
+    List<Application> begin() throws IOException {
+        List<Application> started = new ArrayList<>();
+        for (int member : Members.ALL) {
+            started.addAll(startAt(member, member == 0 ? Access.SDK_WITH_PASSWORD : Access.SDK_WITH_TOKEN));
         }
         expectNews();
+        return started;
     }
 
-    /** Returns a member that has a Nacos provider beside its SDK providers. */
-    int memberWithAllKinds() throws IOException {
-        for (int member : Members.ALL) {
-            if (!applicationsAt(member, Access.NACOS_2).isEmpty()) {
-                return member;
-            }
+    /** Returns when the applications have registered and have a list. */
+    List<Application> start(DocumentedProxy through, Access... accesses) throws IOException {
+        assertThat(applications.size() + accesses.length).isLessThan(PROTECTED_SIZE);
+        List<Application> started = new ArrayList<>();
+        for (Access access : accesses) {
+            Provider provider = oracle.newProvider(access.toString());
+            Oracle.View view = oracle.newView(provider.toString(), access.kind);
+            started.add(new Application(access, clients.start(access, through, provider, view), view, provider));
         }
-        throw new AssertionError("no member has a Nacos provider");
+        applications.addAll(started);
+        for (Application each : started) {
+            Wait.until("the first list of " + each.view(), each.view()::hasList);
+            each.client().countCalls(calls.newCounter(each.access(), each.view()));
+        }
+        return started;
     }
 
-    /** Returns when the application has registered and has a list. */
-    Application start(Access access, DocumentedProxy through) throws IOException {
-        assertThat(applications.size() + 1).isLessThan(PROTECTED_SIZE);
-        Provider provider = oracle.newProvider(access.toString());
-        Oracle.View view = oracle.newView(provider.toString(), access.kind);
-        Client.Task task = new Client.Task(List.of(through.tcpPort()), false, provider, "", view);
-        RosterClientBuilder sdk = RosterClient.builder()
-                .servers(SecuredCluster.PROXY_NAME + ':' + through.tcpPort())
-                .tls(cluster.ca());
-        Client client = switch (access) {
-            case SDK_WITH_TOKEN -> new SdkClient(task, true, sdk.token(cluster.applicationToken.secret()));
-            case SDK_WITH_PASSWORD -> new SdkClient(task, true, sdk.credentials(SecuredCluster.USER, Secured.PASSWORD));
-            case NACOS_2 -> nacos.start(task);
-        };
-        Application application = new Application(access, client, view, provider);
-        applications.add(application);
-        Wait.until("the first list of " + view, view::hasList);
-        return application;
+    /** Starts applications that the proxy connects to one member. All members must be running. */
+    List<Application> startAt(int member, Access... accesses) throws IOException {
+        firewall.steerTo(SecuredCluster.ip(member));
+        try {
+            List<Application> started = start(proxy, accesses);
+            expect(
+                    "the new providers at " + member,
+                    () -> assertThat(applicationsAt(List.of(member))).containsAll(started));
+            return started;
+        } finally {
+            firewall.endSteering();
+        }
     }
 
-    void stop(Application application) {
-        applications.remove(application);
-        application.view().end();
-        application.provider().state = Provider.State.LEAVING;
-        expect("the deregistration of " + application.provider(), application.client()::deregister);
-        application.client().close();
+    /** Shuts applications down gracefully, all at the same time. Each closes its port afterwards. */
+    void stop(List<Application> group) {
+        group.forEach(this::release);
+        group.stream()
+                .map(each -> CompletableFuture.runAsync(() -> shutDown(each), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    /** Kills the processes of applications, so that they cannot deregister. */
+    void kill(List<Application> group) {
+        assertThat(group).map(Application::client).hasOnlyElementsOfType(ApplicationProcess.class);
+        group.forEach(this::release);
+        group.forEach(each -> each.client().close());
+    }
+
+    List<Application> applicationsAt(List<Integer> members) throws IOException {
+        List<String> ips = new ArrayList<>();
+        for (int member : members) {
+            ips.addAll(cluster.providersAt(member));
+        }
+        return applications.stream()
+                .filter(each -> ips.contains(each.provider().ip))
+                .toList();
     }
 
     void publish(Workstation through) throws IOException {
@@ -142,61 +151,87 @@ final class SecuredFleet {
 
     void expectAllProvidersAt(List<Integer> members) {
         expect("all providers at " + members, () -> {
-            List<String> connected = new ArrayList<>();
-            for (int member : members) {
-                connected.addAll(cluster.providersAt(member));
-            }
+            List<Application> connected = applicationsAt(members);
             assertThat(applications)
+                    .filteredOn(each -> !connected.contains(each))
                     .map(Application::provider)
-                    .filteredOn(each -> !connected.contains(each.ip))
                     .isEmpty();
         });
     }
 
-    /** A new application must work through a proxy. All others must get its instance, and new content. */
-    Provider expectNewcomerServed(Access access, DocumentedProxy through) throws IOException {
-        Application newcomer = start(access, through);
-        expectNews();
-        stop(newcomer);
-        return newcomer.provider();
+    /**
+     * Until the event ends, each member must list the present providers. This shows removals that no consumer is connected
+     * to see.
+     */
+    void watchMembers() {
+        List<Provider> living = applications.stream().map(Application::provider).toList();
+        memberWatch = new Polling(() -> Members.ALL.forEach(member -> expect("the list of member " + member, () -> {
+            List<String> listed = cluster.listAt(member);
+            living.stream()
+                    .filter(each -> each.state == Provider.State.LISTED && !listed.contains(each.ip))
+                    .forEach(each -> oracle.report("member " + member + " lacks " + each + ", which is running"));
+        })));
     }
 
-    /** Ends an event whose fault has ended, and returns all that went wrong in it. */
-    List<String> end() throws IOException {
+    /** Prints when the last of some subscribers has dropped a dead provider, which must have been within a time. */
+    void expectDropped(Provider dead, List<Application> subscribers, Instant missingSince, Duration within) {
+        Instant last = subscribers.stream()
+                .map(each -> each.view().droppedAt(dead).orElseGet(Instant::now))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        Duration taken = Duration.between(missingSince, last);
+        String result = dead + " was listed for " + taken.toMillis() + " ms after it went missing";
+        expectations.print(result);
+        if (taken.compareTo(within) > 0) {
+            oracle.report(result);
+        }
+    }
+
+    /** A new application must work through a proxy. All others must get its instance, and new content. */
+    Provider expectNewcomerServed(Access access, DocumentedProxy through) throws IOException {
+        List<Application> newcomer = start(through, access);
+        expectNews();
+        stop(newcomer);
+        return newcomer.get(0).provider();
+    }
+
+    /** Ends an event whose fault has ended, prints its counts, and returns all that went wrong in it. */
+    List<String> end(String event) throws IOException {
         for (int member : Members.ALL) {
             expect("the quorum of member " + member, () -> cluster.at(member).get("/health/quorum"));
         }
         expectAllProvidersAt(Members.ALL);
         expectNewcomerServed(Access.SDK_WITH_TOKEN, proxy);
+        expect(
+                "calls of all kinds",
+                () -> assertThat(applications).map(Application::access).allMatch(calls::hasCalls));
+        expect("a new client", () -> assertThat(arrivals.hasAny()).isTrue());
+        Optional.ofNullable(memberWatch).ifPresent(Polling::close);
+        calls.forbidFailures();
+        stop(applications.stream().filter(each -> !residents.contains(each)).toList());
+        calls.take().forEach(line -> expectations.print(event + ": " + line));
+        expectations.print(event + ": " + arrivals.take());
         return oracle.takeViolations();
     }
 
-    private void expectNews() {
+    /** All consumers must get the present list and new content. From then on, none may lose them. */
+    void expectNews() {
         expectations.expectNews(STEP, content + 1, () -> publish(cluster.atHttpsPort(proxy)));
         oracle.settle();
     }
 
-    /**
-     * Keeps one application at each member, starts one for each member that has none, and returns how many it has started.
-     * The proxy chooses their members, so this must be repeated.
-     */
-    private int spread(Access access) throws IOException {
-        int missing = 0;
-        for (int member : Members.ALL) {
-            List<Application> present = applicationsAt(member, access);
-            present.stream().skip(1).forEach(this::stop);
-            missing += present.isEmpty() ? 1 : 0;
-        }
-        for (int i = 0; i < missing; i++) {
-            start(access, proxy);
-        }
-        return missing;
+    private void release(Application application) {
+        applications.remove(application);
+        application.view().end();
+        application.provider().state = Provider.State.LEAVING;
     }
 
-    private List<Application> applicationsAt(int member, Access access) throws IOException {
-        List<String> ips = cluster.providersAt(member);
-        return applications.stream()
-                .filter(each -> each.access() == access && ips.contains(each.provider().ip))
-                .toList();
+    private void shutDown(Application application) {
+        expect("the shutdown of " + application.provider(), () -> {
+            application.client().shutDown();
+            Thread.sleep(CALLS_IN_FLIGHT.toMillis());
+            application.provider().close();
+        });
+        application.client().close();
     }
 }
