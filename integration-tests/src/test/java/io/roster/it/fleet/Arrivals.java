@@ -17,7 +17,7 @@ final class Arrivals implements Closeable {
     static final String NAME = "arrivals";
 
     /** Each member gets several new clients within the quiet time of its startup grace. */
-    private static final long LIFETIME_MS = 1_000;
+    private static final long LIFETIME_MS = 1_500;
 
     private final AtomicInteger registered = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();

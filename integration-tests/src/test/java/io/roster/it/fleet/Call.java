@@ -12,7 +12,7 @@ import java.util.Optional;
 final class Call {
 
     /** The pause between two calls of a consumer. */
-    static final long PAUSE_MS = 50;
+    static final long PAUSE_MS = 100;
 
     private static final int TIMEOUT_MS = 30_000;
 

@@ -236,7 +236,10 @@ class SecuredFleetIT {
         assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
     }
 
-    /** To the minority, the other members and their providers look as if they had crashed. */
+    /**
+     * To the minority, the other members and their providers look as if they had crashed. As a lone survivor, it sends no
+     * Nacos client away, so the majority lists those only for their grace periods. The partition ends before that.
+     */
     @Test
     void partitionThatRejectsPackets() throws Exception {
         int member = 2;
@@ -255,7 +258,9 @@ class SecuredFleetIT {
         List<String> curl = List.of(DebianProgram.find("curl"), "-v", "--noproxy", "*", "--max-time", "5", peer);
         assertThatThrownBy(() -> Commands.outputOf(new ProcessBuilder(Firewall.on(member + 1, curl))))
                 .hasMessageContaining("Connection refused");
-        workWithout(member, PAST_NODE_LOSS_GRACE);
+        outlast(Stopwatch.createStarted(), PAST_NODE_LOSS_GRACE.plus(PAST_GRACE_PERIOD));
+        assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
+        assertThat(fleet.applicationsAt(List.of(member))).noneMatch(each -> each.access().kind == ClientKind.SDK);
     }
 
     @Test

@@ -31,7 +31,7 @@ import org.springframework.web.client.RestClient;
 @RestController
 public class ConsumerProgram {
 
-    private static final long PAUSE_MS = 50;
+    private static final long PAUSE_MS = 100;
 
     private final AtomicLong rounds = new AtomicLong();
 
