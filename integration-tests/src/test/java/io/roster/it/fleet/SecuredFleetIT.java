@@ -166,23 +166,32 @@ class SecuredFleetIT {
         }
     }
 
-    /** Providers stop together with their member, while it is down, and as soon as it is back. */
+    /**
+     * Providers stop together with their member, while it is down, and as soon as it is back. Its consumers move to the
+     * member that has just restarted.
+     */
     @Test
     void deploymentDuringARollingRestart() throws Exception {
         fleet.begin();
-        fleet.start(fleet.proxy, Access.NACOS_GO, Access.NACOS_PYTHON);
+        List<Application> starters = new ArrayList<>();
+        for (int member : Members.ALL) {
+            starters.addAll(fleet.startAt(member, Access.STARTER));
+        }
         fleet.expectNews();
         // A Nacos client that has reconnected takes seconds to subscribe again.
         fleet.calls.allowFailures(access -> access.kind != ClientKind.SDK);
         for (int member : Members.ALL) {
-            List<Application> old = fleet.startAt(member, Access.STARTER, Access.SDK_WITH_TOKEN);
+            Application sdk = fleet.startAt(member, Access.SDK_WITH_TOKEN).get(0);
+            fleet.firewall.steerTo(SecuredCluster.ip(Math.floorMod(member - 1, Members.SIZE)));
             CompletableFuture<Process> exit = cluster.stop(member);
-            fleet.stop(old);
+            fleet.stop(List.of(sdk, starters.get(member)));
             exit.join();
+            fleet.firewall.endSteering();
             List<Application> next = fleet.start(fleet.proxy, Access.SDK_WITH_TOKEN, Access.SDK_WITH_PASSWORD);
             fleet.stop(next.subList(0, 1));
             cluster.start(List.of(member));
             fleet.stop(next.subList(1, 2));
+            fleet.startAt(member, member == 0 ? Access.NACOS_GO : Access.SDK_WITH_TOKEN);
         }
     }
 
