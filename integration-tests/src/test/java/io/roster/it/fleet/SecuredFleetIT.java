@@ -252,7 +252,7 @@ class SecuredFleetIT {
     @Test
     void partitionThatRejectsPackets() throws Exception {
         int member = 2;
-        fleet.begin();
+        List<Application> sdks = fleet.begin();
         fleet.startAt(member, Access.NACOS_JAVA, Access.NACOS_GO);
         fleet.startAt(0, Access.NACOS_GO);
         awaitFirstProbes();
@@ -269,7 +269,7 @@ class SecuredFleetIT {
                 .hasMessageContaining("Connection refused");
         outlast(Stopwatch.createStarted(), PAST_NODE_LOSS_GRACE.plus(PAST_GRACE_PERIOD));
         assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
-        assertThat(fleet.applicationsAt(List.of(member))).noneMatch(each -> each.access().kind == ClientKind.SDK);
+        assertThat(fleet.applicationsAt(Members.without(member))).containsAll(sdks);
     }
 
     @Test
