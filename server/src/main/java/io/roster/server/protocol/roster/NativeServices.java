@@ -44,8 +44,11 @@ public final class NativeServices implements Protocol {
     /** How long clients should stay away from a stopping server: about as long as a restart takes. */
     private static final long RECONNECT_DELAY_MS = 1_000;
 
-    /** Clients look for another member after this time without a quorum. It is much longer than an election. */
-    private static final long LOST_QUORUM_MS = 10_000;
+    /**
+     * Clients look for another member after this time without a quorum. It is longer than an election, and leaves them
+     * time to move before a majority behind a rejecting firewall evicts them.
+     */
+    private static final long LOST_QUORUM_MS = 5_000;
 
     private final RegistryCalls registryCalls;
     private final RegistryStreams registryStreams;
