@@ -108,6 +108,12 @@ public final class LocalCache {
         return recentLists.get(key);
     }
 
+    /** The list in memory, or else the given one. Both are marked stale. */
+    public InstanceList fromMemoryOr(CacheKey<?> key, InstanceList other) {
+        InstanceList kept = fromMemory(key);
+        return kept == null ? other.cachedAt(Instant.now()) : kept;
+    }
+
     /**
      * Saves a value soon.
      *

@@ -22,12 +22,10 @@ import io.roster.proto.v1.ListState;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.Snapshot;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Single queries for instances and services. Any thread. */
@@ -130,7 +128,7 @@ public final class Lookups {
             Snapshot snapshot = reply.getSnapshot();
             InstanceList list = instances(snapshot);
             if (snapshot.getState() == ListState.LIST_STATE_STALE) {
-                return Objects.requireNonNullElse(cache.fromMemory(cacheKey), list.cachedAt(Instant.now()));
+                return cache.fromMemoryOr(cacheKey, list);
             }
             boolean isIncomplete = snapshot.getState() == ListState.LIST_STATE_INCOMPLETE;
             if (isIncomplete) {
