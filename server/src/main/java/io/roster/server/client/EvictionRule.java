@@ -83,7 +83,7 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
     /**
      * A missing client, or one of its leases.
      *
-     * @param forMs how long it has been missing
+     * @param forMs how long it has been missing; {@link Long#MAX_VALUE} if it cannot return, as after ForgetMember
      * @param graceMs its grace period, that of its lost member, or its heartbeat timeout
      * @param limitMs the time beyond which no outage keeps it: a grace period that a user has set, or a delete timeout
      * @param lateMs how long ago it first got a {@linkplain Reason#isLate late} verdict, or 0
@@ -125,7 +125,7 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
         if (leftMs > 0) {
             return new Verdict(Reason.GRACE_PERIOD, leftMs);
         }
-        if (member.isInMinority() && !client.isReplaced) {
+        if (member.isInMinority() && !client.isReplaced && client.forMs != Long.MAX_VALUE) {
             return new Verdict(Reason.MINORITY, 0);
         }
         if (client.isReconnecting && member.expectsReconnects()) {

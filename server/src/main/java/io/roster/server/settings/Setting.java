@@ -111,8 +111,8 @@ public enum Setting {
             Group.LIVENESS,
             "10000",
             ValueType.millis(0, 3_600_000),
-            "Startup grace: missing instances are not removed until almost no new clients have "
-                    + "connected for this long. 0: no startup grace.",
+            "Startup grace: missing instances are not removed until hardly any awaited client has "
+                    + "returned for this long. 0: no startup grace.",
             "settling"),
     MAX_STARTUP_GRACE(
             Group.LIVENESS,
@@ -217,7 +217,7 @@ public enum Setting {
             Group.LIVENESS,
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation suspends an eviction.",
+            "Maximum time for which self-preservation suspends an eviction, or an outage keeps a client.",
             "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,

@@ -115,7 +115,7 @@ public enum ListingText implements Template {
     KEPT_WHILE_RUNNING("it stays listed for another {0} s because its port accepts connections"),
     KEPT_IN_OUTAGE(
             "it stays listed for another {0} s because of an outage: its port accepts connections, and most instances of a service went missing with it"),
-    CLIENT_HAS_CRASHED("its client is missing, and its ports refuse connections"),
+    CLIENT_HAS_CRASHED("its client is missing, and its ports are closed"),
     DRAINED_SINGLY("a drain of this instance"),
     DRAINED_WITH("a drain of {0}"),
     ZERO_WEIGHT_BY_OVERRIDE("an override sets its weight to 0"),

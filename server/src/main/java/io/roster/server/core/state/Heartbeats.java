@@ -157,7 +157,7 @@ final class Heartbeats {
         claim.hasOverdueLease |= verdict.reason() == Reason.MINORITY;
         if (verdict.reason() == Reason.CRASHED) {
             log.info(
-                    "instance {} of {} has crashed: it sends no heartbeats and refuses connections",
+                    "instance {} of {} has crashed: it sends no heartbeats and does not accept connections",
                     claim.instance().key(),
                     claim.service());
             claims.removeCrashed(claim);

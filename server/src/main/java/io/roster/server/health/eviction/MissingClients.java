@@ -286,7 +286,7 @@ public final class MissingClients {
             each.portsSinceMs = nowMs;
         }
         if (clients.gracePeriods().isAfterPause(loop) && !each.client.isClosed()) {
-            each.graceMs = Math.max(each.graceMs, nowMs - each.absence.sinceMs() + 1);
+            each.graceMs = Math.max(each.graceMs, nowMs - each.absence.sinceMs() + CHECK_MS);
         }
         Ports ports = portsOf(each);
         boolean isFixed = each.absence.cause() == Cause.RESTORED && isStartupEndedEarly.getAsBoolean();
@@ -341,9 +341,13 @@ public final class MissingClients {
             evict(each, CloseReason.LOST, each.message);
         } else if (verdict.reason() == Reason.NACOS_GRACE && !each.isEvicted) {
             // It returns as a new client, and must not count twice toward the limits.
-            clients.endMissing(client, each.absence, CloseReason.LOST, each.message);
+            clients.endMissing(
+                    client,
+                    each.absence,
+                    CloseReason.LOST,
+                    each.message + " (its instances stay while they accept connections, for a limited time)");
         }
-        if (client instanceof ConnectionBasedClient && verdict.keepMs() > 1 && verdict.keepMs() < CHECK_MS) {
+        if (client instanceof ConnectionBasedClient && verdict.keepMs() > 0 && verdict.keepMs() < CHECK_MS) {
             loop.after(verdict.keepMs(), () -> judge(each));
         }
     }

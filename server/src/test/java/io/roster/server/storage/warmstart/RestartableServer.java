@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,14 @@ final class RestartableServer {
      * @param minReturnMs how long their clients have to return at least
      */
     RestartableServer(Limits limits, Iterator<Record> records, long minReturnMs, int maxClients) {
+        this(limits, minReturnMs, maxClients, server -> {
+            WarmStart start = new WarmStart(server.registry, server.commands, server.clients, server.loop);
+            records.forEachRemaining(start::restore);
+            start.finish();
+        });
+    }
+
+    RestartableServer(Limits limits, long minReturnMs, int maxClients, Consumer<RestartableServer> restore) {
         NodeSettings settings = new NodeSettings(
                 limits,
                 maxClients,
@@ -91,9 +100,7 @@ final class RestartableServer {
         registry = node.registry();
         clients = node.clients();
         commands = new DurableCommands(DurableStore.inMemory(registry, clients), registry, PrincipalQuota.NONE);
-        WarmStart start = new WarmStart(registry, commands, clients, loop);
-        records.forEachRemaining(start::restore);
-        start.finish();
+        restore.accept(this);
         node.start(EarlierState.RESTORED);
         commands.expireOverrides(settings.healthCheckPeriodMs(), () -> true);
     }

@@ -3,6 +3,7 @@
 package io.roster.server.storage.warmstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
@@ -10,6 +11,7 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.Limits;
 import io.roster.server.fixture.Mutations;
 import io.roster.server.property.Property;
 import io.roster.server.worker.Workers;
@@ -126,9 +128,13 @@ class SnapshotFuzzTest {
      */
     private static boolean startFrom(byte[] file) throws IOException {
         Files.write(folder.resolve(SnapshotFile.NAME), file);
-        RestartableServer server = new RestartableServer();
-        new SnapshotStore(folder, server.registry, () -> false, server.commands, new Workers())
-                .restore(server.clients, server.loop, Optional.empty());
+        RestartableServer server = new RestartableServer(
+                Limits.DEFAULT,
+                0,
+                10_000,
+                starting -> assertDoesNotThrow(() -> new SnapshotStore(
+                                folder, starting.registry, () -> false, starting.commands, new Workers()))
+                        .restore(starting.clients, starting.loop, Optional.empty()));
         long restored = server.registry.stats().claims();
         assertThat(restored).isLessThan(MAX_CLAIMS);
         server.registers(server.stream("new"), "work", Instance.of("10.0.0.9", 80));
