@@ -83,6 +83,8 @@ class WallClockUsesTest {
             "AccessControl IssuedToken Issuers SingleSignOn",
             // As in Eureka, the server's time stands in for a missing timestamp of the client.
             "LeaseCalls",
+            // A client's timestamp from before the start can only make lists incomplete during the startup grace.
+            "EurekaProtocol",
             // A file's time only shows that it has changed.
             "FileWatcher JournalFile");
 

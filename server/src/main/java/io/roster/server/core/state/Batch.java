@@ -49,6 +49,7 @@ final class Batch implements ServiceObserver {
     private final Consumer<ServiceState> afterwards;
     private final SliceDigests own;
     private final RecentChanges history;
+    private final RemovedInstances removed;
     private List<ServiceState> changed = new ArrayList<>();
     private List<PendingAck<?>> acks = new ArrayList<>();
 
@@ -90,9 +91,11 @@ final class Batch implements ServiceObserver {
             RegistryCounters counters,
             NextChange nextChange,
             SliceDigests own,
+            RemovedInstances removed,
             RecentChanges history,
             Consumer<ServiceState> afterwards) {
         this.history = history;
+        this.removed = removed;
         this.own = own;
         this.loop = loop;
         this.clock = clock;
@@ -207,6 +210,9 @@ final class Batch implements ServiceObserver {
     @Override
     public void onChanged(ServiceState service, FactChange change) {
         history.add(service, change);
+        if (change instanceof FactChange.OfInstance instance) {
+            removed.addIfOutOfTraffic(service, instance.key());
+        }
     }
 
     /** The recent changes of the services. */

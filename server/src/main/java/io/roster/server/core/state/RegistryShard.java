@@ -84,6 +84,7 @@ public final class RegistryShard {
                 counters,
                 nextChange,
                 own,
+                removed,
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
                 this::dropIfUnused);
         this.state = new ShardState(

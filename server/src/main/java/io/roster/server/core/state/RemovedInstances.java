@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -55,6 +56,16 @@ public final class RemovedInstances {
                 && published.all().instances().stream()
                         .noneMatch(each -> each.key().equals(key))) {
             listener.accept(published.service());
+        }
+    }
+
+    /** Notes a registered instance that lists can lack because it is drained, disabled or unhealthy. On its shard's loop. */
+    void addIfOutOfTraffic(ServiceState service, InstanceKey key) {
+        if (!isClosed && service.instances().newest(key) != null) {
+            Instance visible = service.visible(key);
+            if ((visible == null || !visible.isHealthy()) && put(service.name(), key)) {
+                listener.accept(service.name());
+            }
         }
     }
 

@@ -34,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -130,7 +131,7 @@ record ListReaders(Site site, Peer.Grpc grpc, NacosPeer nacos) {
         if (keeps) {
             stream.onNext(request.setTypeUrl(CLUSTERS).build());
         }
-        assertThat(Iterables.getLast(responses.until(each -> each.getResourcesCount() > 0))
+        assertThat(Objects.requireNonNull(Iterables.getLast(responses.until(each -> each.getResourcesCount() > 0)))
                         .getTypeUrl())
                 .isEqualTo(keeps ? CLUSTERS : ENDPOINTS);
     }
@@ -190,7 +191,7 @@ record ListReaders(Site site, Peer.Grpc grpc, NacosPeer nacos) {
         ServerMessage wanted = Iterables.getLast(received.until(isWanted));
         stream.onCompleted();
         received.end();
-        return wanted;
+        return Objects.requireNonNull(wanted);
     }
 
     private String dns(String service) throws IOException {

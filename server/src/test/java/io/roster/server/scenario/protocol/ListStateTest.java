@@ -108,6 +108,17 @@ class ListStateTest extends Sites {
     }
 
     @Test
+    void anIncompleteListNamesTheInstancesThatAreOutOfTraffic() throws Exception {
+        settings.put(Setting.WARM_START, false);
+        ListReaders readers = start();
+        readers.site().register("orders", 2);
+        readers.site().register("orders", Site.instance(3).setEnabled(false));
+        readers.site().register("orders", Site.instance(4).setHealthy(false));
+        readers.http("PUT /nacos/v1/ns/instance?serviceName=orders&ip=127.0.0.9&port=2&enabled=false");
+        assertThat(removed(readers.watch().next().getSnapshot())).containsExactlyInAnyOrder(2, 3, 4);
+    }
+
+    @Test
     void anIncompleteListNamesTheDeregisteredInstances() throws Exception {
         settings.put(Setting.WARM_START, false);
         ListReaders readers = start();
