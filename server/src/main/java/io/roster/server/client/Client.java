@@ -42,6 +42,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     private volatile Reachability reachability = Reachability.of(Reachability.State.UNTESTED, Map.of());
 
     private volatile @Nullable Absence absence;
+    private volatile @Nullable Long chosenGraceMs;
     private volatile long lastActiveMs;
     private volatile int subscriptions;
 
@@ -121,6 +122,15 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
                         .min(String::compareTo)
                         .orElse(id)
                 : info.process();
+    }
+
+    /** The grace period that the client's user has set, which no outage prolongs; null for the default. */
+    public final @Nullable Long chosenGraceMs() {
+        return chosenGraceMs;
+    }
+
+    public final void chosenGraceMs(@Nullable Long chosen) {
+        chosenGraceMs = chosen;
     }
 
     /** The period in which the client is missing now, or null. */

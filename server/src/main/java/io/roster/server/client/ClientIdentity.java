@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param session the session by which a stream to another server may take it over, or null if none may
  * @param ports see {@link Reachability#accepted}
  * @param missingProcess its {@link Client#process} while it has no stream to its member; otherwise empty
+ * @param chosenGraceMs see {@link Client#chosenGraceMs()}
  */
 public record ClientIdentity(
         String id,
@@ -21,7 +22,8 @@ public record ClientIdentity(
         @Nullable SessionHash session,
         String app,
         Map<Reachability.Address, Boolean> ports,
-        String missingProcess) {
+        String missingProcess,
+        @Nullable Long chosenGraceMs) {
 
     public ClientIdentity {
         if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
@@ -44,6 +46,7 @@ public record ClientIdentity(
                 session,
                 client.info().app(),
                 client.reachability().accepted(),
-                client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "");
+                client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "",
+                client.chosenGraceMs());
     }
 }

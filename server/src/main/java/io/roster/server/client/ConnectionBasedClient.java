@@ -24,7 +24,6 @@ public final class ConnectionBasedClient extends Client {
 
     private final @Nullable SessionHash session;
     private @Nullable ClientStream stream;
-    private boolean isGracePeriodFixed;
     private long gracePeriodMs;
     private volatile int sessionNumber;
 
@@ -180,15 +179,6 @@ public final class ConnectionBasedClient extends Client {
             close();
         }
         return absence();
-    }
-
-    /** Whether its user has set the grace period, which no outage then prolongs. */
-    public synchronized boolean isGracePeriodFixed() {
-        return isGracePeriodFixed;
-    }
-
-    public synchronized void fixGracePeriod(boolean isFixed) {
-        isGracePeriodFixed = isFixed;
     }
 
     /**

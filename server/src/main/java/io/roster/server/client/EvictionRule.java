@@ -66,8 +66,8 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
         REPLICATION_LATE,
         MEMBER_SILENT,
         LEASE_RUNNING,
-        NACOS_GRACE,
         OUTAGE,
+        NACOS_GRACE,
         EXPIRED;
 
         public boolean removes() {
@@ -149,13 +149,14 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
         if (client.kind == Kind.LEASE && client.cause != Cause.MEMBER_LOST && client.forMs < client.limitMs) {
             return new Verdict(Reason.LEASE_RUNNING, client.limitMs - client.forMs);
         }
+        boolean isSetByOperator = client.kind == Kind.NACOS && nacosGraceMs != DEFAULT.nacosGraceMs;
+        long leftMs = Math.min(outageMs.getOrDefault(client.cause, 0L), client.limitMs) - client.forMs;
+        if (isOutage && !isSetByOperator && leftMs > 0) {
+            return new Verdict(Reason.OUTAGE, leftMs);
+        }
         if (client.kind == Kind.NACOS && client.lateMs < nacosGraceMs) {
             return new Verdict(Reason.NACOS_GRACE, nacosGraceMs - client.lateMs);
         }
-        boolean isSetByOperator = client.kind == Kind.NACOS && nacosGraceMs != DEFAULT.nacosGraceMs;
-        long leftMs = Math.min(outageMs.getOrDefault(client.cause, 0L), client.limitMs) - client.forMs;
-        return isOutage && !isSetByOperator && leftMs > 0
-                ? new Verdict(Reason.OUTAGE, leftMs)
-                : new Verdict(Reason.EXPIRED, 0);
+        return new Verdict(Reason.EXPIRED, 0);
     }
 }

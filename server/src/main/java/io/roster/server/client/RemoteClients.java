@@ -98,6 +98,7 @@ public final class RemoteClients {
     /** Applies what the member reports of a client that has a registration here. */
     public void update(RemoteClient client, ClientIdentity reported, long nowMs) {
         client.inheritPorts(reported.ports());
+        client.chosenGraceMs(reported.chosenGraceMs());
         Absence begun = client.report(reported.missingProcess(), nowMs);
         if (begun != null) {
             missing.onMissing(client, begun, 0, "");
@@ -142,7 +143,7 @@ public final class RemoteClients {
 
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), ""), this, info, 0);
+        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), "", null), this, info, 0);
     }
 
     /** The client with this id, or null. */
@@ -159,7 +160,7 @@ public final class RemoteClients {
 
     /** Forgets a client if it has no registrations. */
     public void removeIfIdle(RemoteClient client, long nowMs) {
-        if (client.closeIfIdle(nowMs, 0)) {
+        if (client.closeIfIdle(nowMs, 0) || (client.isClosed() && client.registrationCount() == 0)) {
             remove(client);
         }
     }

@@ -45,7 +45,7 @@ class EvictionRuleTest {
     };
     private static final Map<Kind, String> KINDS =
             Map.of(Kind.SESSION, "SDK", Kind.NACOS, "Nacos", Kind.LEASE, "lease");
-    private static final Pattern TIME = Pattern.compile("stay for (another )?(\\d+) s");
+    private static final Pattern TIME = Pattern.compile("stay for (\\d+) s( after the grace period)?");
 
     private enum Fact {
         STARTING,
@@ -149,7 +149,7 @@ class EvictionRuleTest {
                 return Optional.of(new Verdict(reason, 0));
             }
             long leftMs =
-                    1_000 * Long.parseLong(time.group(2)) + (time.group(1) == null ? 0 : given.graceMs()) - given.forMs;
+                    1_000 * Long.parseLong(time.group(1)) + (time.group(2) == null ? 0 : given.graceMs()) - given.forMs;
             return leftMs > 0 ? Optional.of(new Verdict(reason, leftMs)) : Optional.empty();
         }
     }

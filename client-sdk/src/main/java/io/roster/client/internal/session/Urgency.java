@@ -3,9 +3,8 @@
 package io.roster.client.internal.session;
 
 import io.roster.client.internal.loop.EventLoop;
-import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,7 +26,7 @@ final class Urgency {
 
     private final EventLoop loop;
     private final int round;
-    private final Map<CompletableFuture<?>, Runnable> waiting = new LinkedHashMap<>();
+    private final IdentityHashMap<CompletableFuture<?>, Runnable> waiting = new IdentityHashMap<>();
     private int failures;
 
     Urgency(EventLoop loop, int addresses) {

@@ -257,6 +257,8 @@ final class Explainer {
         Verdict verdict = newest.verdict();
         if (verdict != null && verdict.reason() != EvictionRule.Reason.EXPIRED) {
             add(Topic.CLIENT, VerdictTexts.of(verdict), false);
+        } else if (verdict == null && claim.isRemote() && !claim.isElsewhere()) {
+            add(Topic.CLIENT, ListingText.KEPT_FOR_SILENT_MEMBER.of(), false);
         }
     }
 

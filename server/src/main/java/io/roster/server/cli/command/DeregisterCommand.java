@@ -79,7 +79,8 @@ final class DeregisterCommand extends ServerCommand {
             }
         }
         throw new CommandException(
-                "The instance was not deregistered, because a connected client keeps it registered. Stop that "
+                "The instance was not deregistered, because a connected client keeps it registered, or one "
+                        + "in its grace period. Stop that "
                         + "client, or take the instance out of traffic with: roster drain " + instance.text(key));
     }
 }

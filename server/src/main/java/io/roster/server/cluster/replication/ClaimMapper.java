@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +139,8 @@ public final class ClaimMapper {
                         : SessionHash.ofBytes(client.getSession().toByteArray()),
                 client.getApp(),
                 StoredMapper.ports(client.getPortsList()),
-                client.getMissingProcess());
+                client.getMissingProcess(),
+                client.hasChosenGraceMs() ? (Long) client.getChosenGraceMs() : null);
     }
 
     static ReplicatedClient replicated(ClientIdentity client) {
@@ -149,6 +151,7 @@ public final class ClaimMapper {
                 .setApp(client.app())
                 .addAllPorts(StoredMapper.ports(client.ports()))
                 .setMissingProcess(client.missingProcess());
+        Optional.ofNullable(client.chosenGraceMs()).ifPresent(message::setChosenGraceMs);
         if (client.session() != null) {
             message.setSession(ByteString.copyFrom(client.session().bytes()));
         }

@@ -150,6 +150,7 @@ public final class FormerClients {
                 .setClientId(client.id())
                 .addAllPorts(StoredMapper.ports(client.ports()))
                 .setProtocol("cluster");
+        Optional.ofNullable(client.chosenGraceMs()).ifPresent(stored::setChosenGraceMs);
         if (client.session() != null) {
             stored.setSessionSha256(client.session().hex());
         }

@@ -17,6 +17,7 @@ import io.roster.server.client.RemoteClients;
 import io.roster.server.client.Situation;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.state.Registration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What this server knows of one absence of a client, in the terms of the rule. Confined to the loop of its owner. */
@@ -124,7 +125,7 @@ final class MissingClient {
         RemoteClients.Loss loss = loss();
         long forMs = loss == null ? nowMs - absence.sinceMs() : loss.forMs();
         long leastMs = loss == null ? graceMs : loss.graceMs();
-        long limitMs = isFixed ? 0 : Long.MAX_VALUE;
+        long limitMs = isFixed ? 0 : Objects.requireNonNullElse(client.chosenGraceMs(), Long.MAX_VALUE);
         boolean isReconnecting = false;
         if (lease != null) {
             // Also if its heartbeats are not checked: without its member, nothing else would remove it.
@@ -132,7 +133,6 @@ final class MissingClient {
             limitMs = lease.deleteMs();
         } else if (client instanceof ConnectionBasedClient stream && absence.cause() == Cause.STREAM_BROKE) {
             isReconnecting = stream.isReconnecting(nowMs);
-            limitMs = stream.isGracePeriodFixed() ? 0 : limitMs;
         }
         long lateMs = nowMs - Math.min(nowMs, lateSinceMs);
         return new Missing(kind, absence.cause(), forMs, leastMs, limitMs, lateMs, isReconnecting, isReplaced);

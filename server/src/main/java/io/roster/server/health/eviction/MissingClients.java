@@ -53,6 +53,9 @@ public final class MissingClients {
     /** A client that returns or is found to have crashed within this time is no part of an outage. */
     private static final long COUNTED_AFTER_MS = 250;
 
+    /** The same when a server has gone away, so that all its clients are missing for the time of a normal reconnect. */
+    private static final long RECONNECT_MS = 8_000;
+
     private static final long PROBE_MS = 2_000;
 
     /** How long a port that was never seen open counts as open while its first probe waits for its turn. */
@@ -198,9 +201,10 @@ public final class MissingClients {
             forget(each);
             return;
         }
+        long countedAfterMs = each.absence.cause() == Cause.STREAM_BROKE ? COUNTED_AFTER_MS : RECONNECT_MS;
         if (each.entry == null
                 && !(each.client instanceof IpPortBasedClient)
-                && loop.nowMs() - each.watchedMs >= COUNTED_AFTER_MS) {
+                && loop.nowMs() - each.watchedMs >= countedAfterMs) {
             each.entry = outages.add(each.client, loop.nowMs());
             replicate(each);
         }
@@ -228,6 +232,9 @@ public final class MissingClients {
                     each.message);
         } else if (each.client.absence() == each.absence) {
             each.client.absence(null);
+        }
+        if (each.client instanceof RemoteClient remote) {
+            remote.home().removeIfIdle(remote, loop.nowMs());
         }
     }
 
@@ -302,11 +309,12 @@ public final class MissingClients {
             each.lateSinceMs = Math.min(each.lateSinceMs, nowMs);
         }
         if (verdict.reason() == Reason.OUTAGE && !each.isEvicted) {
-            each.prolongedMs = Math.max(each.prolongedMs, verdict.keepMs());
+            long anywayMs = each.kind == Kind.NACOS ? rule.nacosGraceMs() : 0;
+            each.prolongedMs = nowMs - each.lateSinceMs + verdict.keepMs() - anywayMs;
             outages.warn(verdict.keepMs(), nowMs);
         }
         long windowMs = registry.limits().selfPreservation().windowMs();
-        each.absence.update(verdict, ports == Ports.ACCEPT ? windowMs - each.prolongedMs : 0);
+        each.absence.update(verdict, ports == Ports.ACCEPT ? windowMs - Math.max(0, each.prolongedMs) : 0);
         carryOut(each, verdict);
     }
 
@@ -339,7 +347,7 @@ public final class MissingClients {
             evict(each, CloseReason.ENDED, "it is missing, and its instances do not accept connections");
         } else if (verdict.reason() == Reason.EXPIRED && !each.isEvicted) {
             evict(each, CloseReason.LOST, each.message);
-        } else if (verdict.reason() == Reason.NACOS_GRACE && !each.isEvicted) {
+        } else if (each.kind == Kind.NACOS && verdict.reason().isLate() && !each.isEvicted) {
             // It returns as a new client, and must not count twice toward the limits.
             clients.endMissing(
                     client,

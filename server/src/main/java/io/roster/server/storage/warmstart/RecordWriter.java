@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,6 +68,7 @@ final class RecordWriter {
                 .putAllLabels(info.labels())
                 .addAllPorts(StoredMapper.ports(client.reachability().accepted()))
                 .setConnectedAtMs(info.connectedAtMs());
+        Optional.ofNullable(client.chosenGraceMs()).ifPresent(stored::setChosenGraceMs);
         if (client instanceof ConnectionBasedClient stream) {
             stored.setKind(StoredClient.Kind.KIND_CONNECTION).setGracePeriodMs(stream.gracePeriodMs());
             if (stream.session() != null) {

@@ -165,6 +165,7 @@ final class WarmStart {
             refused.incrementAndGet();
         } else {
             client.inheritPorts(StoredMapper.ports(stored.getPortsList()));
+            client.chosenGraceMs(stored.hasChosenGraceMs() ? (Long) stored.getChosenGraceMs() : null);
             clientsByIndex.put(stored.getIndex(), client);
         }
     }

@@ -5,6 +5,7 @@ package io.roster.server.cluster.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.client.EvictionRule.Kind;
+import io.roster.server.client.RemoteClients;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.health.probe.FakeProber;
@@ -85,6 +86,10 @@ class MissingClientsTest {
         cluster.kill(0);
         crash(A);
         assertListedAfter(6_000, B);
+        cluster.pass(1_000);
+        assertThat(cluster.node(1).clients().elsewhere().lost())
+                .flatMap(RemoteClients::all)
+                .hasSize(1);
     }
 
     @ParameterizedTest
@@ -165,7 +170,7 @@ class MissingClientsTest {
     @Test
     void aGracePeriodThatTheUserHasSetHoldsInAnOutage() {
         List<StreamClient> clients = List.of(provider(0, "s", A), provider(0, "s", B));
-        clients.get(0).client().fixGracePeriod(true);
+        clients.get(0).client().chosenGraceMs(5_000L);
         clients.forEach(StreamClient::losesStream);
         assertListedAfter(5_200, B);
     }
@@ -186,5 +191,34 @@ class MissingClientsTest {
         restart();
         assertListedAfter(59_000, A, B);
         assertListedAfter(4_000);
+    }
+
+    private void loseMember(boolean restarts) {
+        if (restarts) {
+            restart();
+        } else {
+            cluster.kill(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aGracePeriodThatTheUserHasSetOutlivesItsMember(boolean restarts) {
+        cluster.node(0).provider(A, 30_000).registers("s", A);
+        register(Kind.SESSION, B);
+        loseMember(restarts);
+        assertListedAfter(29_000, A, B);
+        assertListedAfter(3_000, B);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void oneFrozenProcessIsNoOutageIfTheOthersReconnectAsUsual(boolean restarts) {
+        provider(0, "s", A);
+        StreamClient running = provider(0, "s", B);
+        loseMember(restarts);
+        cluster.pass(3_000);
+        running.movesTo(cluster.node(1));
+        assertListedAfter(14_000, B);
     }
 }

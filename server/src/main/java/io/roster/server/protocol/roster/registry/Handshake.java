@@ -274,8 +274,8 @@ final class Handshake {
             Fanout fanout,
             GrpcOutboundStream out,
             ReplyWriter replies) {
-        client.fixGracePeriod(
-                hello.getGracePeriodIsFixed() || hello.getGracePeriodMs() != EvictionRule.DEFAULT_GRACE_MS);
+        boolean isChosen = hello.getGracePeriodIsFixed() || hello.getGracePeriodMs() != EvictionRule.DEFAULT_GRACE_MS;
+        client.chosenGraceMs(isChosen ? (Long) gracePeriodMs : null);
         out.send(ServerMessage.newBuilder().setWelcome(welcome).build());
         replies.ok(requestId, 0);
         StreamRegistrations registrations = isConnectionBased()
