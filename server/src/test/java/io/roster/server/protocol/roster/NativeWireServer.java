@@ -286,4 +286,10 @@ final class NativeWireServer implements AutoCloseable {
         node.settle();
         cleanup.close();
     }
+
+    /** Runs what a member does each second. */
+    void balance() {
+        services.balance(0);
+        node.settle();
+    }
 }

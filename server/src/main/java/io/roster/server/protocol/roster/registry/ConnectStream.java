@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectStream extends StreamCall<InboundMessage> implements OpenStreams.OpenStream, ClientStream {
 
+    /** A client may still complete its move for this time after the quorum is back. */
+    private static final long SEARCH_MS = 10_000;
+
     private static final Logger log = LoggerFactory.getLogger(ConnectStream.class);
 
     private static final long MOVED_MS = 1_000;
@@ -51,6 +54,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     private String process = "";
 
     private volatile Quorum toldQuorum = Quorum.NOT_FOLLOWED;
+
+    /** Until when the client may move because it was told of a lost quorum. */
+    private long searchEndMs = Long.MIN_VALUE;
 
     // The four ways in which a stream begins to end. They can occur in any combination.
     private final AtomicBoolean isAskedToLeave = new AtomicBoolean();
@@ -222,6 +228,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             Quorum now = hasQuorum ? Quorum.PRESENT : Quorum.LOST;
             if (toldQuorum != Quorum.NOT_FOLLOWED && toldQuorum != now && opener.session() != null && isServing()) {
                 toldQuorum = now;
+                searchEndMs = hasQuorum ? loop().nowMs() + SEARCH_MS : Long.MAX_VALUE;
                 out().send(ServerMessage.newBuilder()
                         .setServers(Servers.newBuilder().setHasQuorum(hasQuorum))
                         .build());
@@ -269,9 +276,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             session.end(hasLeft ? CloseReason.GRACEFUL : reason);
         }
         parts.endings().onEnd(process, ending(hasLeft));
-        // A client that has found another member closes this stream in order, but that member may be unreachable.
-        boolean mayHaveMoved = (toldQuorum == Quorum.LOST || isAskedToLeave.get())
-                && parts.clients().situation().isInMinority();
+        // A client that has found another member closes this stream in order, but its registrations may not have
+        // arrived from there yet.
+        boolean mayHaveMoved = loop().nowMs() < searchEndMs
+                || (isAskedToLeave.get() && parts.clients().situation().isInMinority());
         if (client != null && hasLeft && !mayHaveMoved) {
             parts.clients().onStreamClosed(client, this, message);
         } else if (client != null) {
