@@ -392,8 +392,8 @@ export const chinese = {
   'Not shown: {0}': '未显示：{0}',
   'Nothing is published in {0}.': '{0} 中尚未发布内容。',
   'Nothing is published yet.': '尚未发布任何内容。',
-  'Nothing is written to the source registry. Enable writes before the cut-over: the changes made here, listed as differences below, are then sent, and deletions are held.':
-    '不会写入源注册中心。切换前请启用写入：届时将发送本方的变更（见下方的差异），删除操作会被暂缓。',
+  'Nothing is written to the source registry. Enable writes before you redeploy or redirect clients: the changes made here, listed as differences below, are then sent, and deletions are held.':
+    '不会写入源注册中心。重新部署或重定向客户端之前请启用写入：届时将发送本方的变更（见下方的差异），删除操作会被暂缓。',
   'Nothing was saved. Choose between their value and yours first.': '未保存。请先选择使用对方的值还是你的值。',
   'The check found no differences.': '检查未发现差异。',
   'Old password': '旧密码',

@@ -64,7 +64,7 @@ function Finish({ status, act }) {
 
 function ReadOnly({ status, act }) {
   return html`<section class="card"><h2>${t('Read-only migration')}</h2>
-    <p>${t('Nothing is written to the source registry. Enable writes before the cut-over: the changes made here, listed as differences below, are then sent, and deletions are held.')}</p>
+    <p>${t('Nothing is written to the source registry. Enable writes before you redeploy or redirect clients: the changes made here, listed as differences below, are then sent, and deletions are held.')}</p>
     <${Form} submit=${(account) => act('EnableWrites', account)} button=${t('Enable writes')}>
       <label>${t('User')}<input name="user" autocomplete="off" placeholder=${t('the same account')} /></label>
       <label>${t('Password')}<input name="password" type="password" autocomplete="new-password" /></label>
@@ -167,6 +167,7 @@ export function Move() {
   return html`<div class="head"><h1>${t('Migration')}</h1><${Scope} namespace=${null} /></div><${Failure} error=${error} />
     ${status?.problem && html`<div class="notice" role="status">${fromServer(status.problem, status.codedProblem)}</div>`}
     ${state === 'STATE_FINISHED' && html`<p class="good" role="status">${t('The migration is finished: syncing has stopped.')}</p>`}
+    ${state === 'STATE_FINISHED' && status.notes?.length > 0 && html`<${Findings} caption=${t('Findings')} findings=${status.notes} empty="" />`}
     ${status?.nextStep && html`<p>${t('Next: {0}', fromServer(status.nextStep, status.codedNextStep))}</p>`}
     ${status && state !== 'STATE_RUNNING' && html`<${Source} source=${status.source} act=${act} />`}
     ${state === 'STATE_CHECKING' && html`<p role="status">${t('The check is running.')}</p>`}

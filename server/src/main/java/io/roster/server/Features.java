@@ -226,6 +226,7 @@ final class Features {
                 base.node().registry(),
                 commands,
                 data.commands().drains(),
+                base.node().activeChecks(),
                 base.node().clients(),
                 base.node().fanouts(),
                 parts.configs.listeningClients,

@@ -18,6 +18,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.state.Registry;
+import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.local.LocalClients;
 import io.roster.server.migration.local.LocalConfigs;
@@ -32,7 +33,6 @@ import io.roster.server.migration.operator.MigrationCalls;
 import io.roster.server.migration.operator.MigrationOperations;
 import io.roster.server.migration.operator.SelectedClients;
 import io.roster.server.migration.operator.SourceChecker;
-import io.roster.server.migration.operator.SourceObserver;
 import io.roster.server.migration.operator.StatusReader;
 import io.roster.server.migration.operator.WriteEnabling;
 import io.roster.server.migration.operator.WriteLogCalls;
@@ -97,6 +97,7 @@ public final class Migration implements Feature {
             Registry registry,
             CommandExecutor executor,
             DurableDrains drains,
+            ActiveChecks checks,
             ClientManager clients,
             Fanouts fanouts,
             ListeningClients listeners,
@@ -111,7 +112,7 @@ public final class Migration implements Feature {
             @Nullable Path directory,
             Supplier<InetSocketAddress> mainPort) {
         this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
-        LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains);
+        LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains, checks);
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
         LocalNamespaces localNamespaces = new LocalNamespaces(namespaces, registry, configs, journal, access.audit());
         LocalClients localClients =
@@ -135,8 +136,7 @@ public final class Migration implements Feature {
                 members,
                 workers);
         SelectedClients selected = new SelectedClients(this::runner, registry);
-        StatusReader reader = new StatusReader(this::runner, selected, registry, members);
-        SourceObserver observer = new SourceObserver(this::runner, reader, selected, registry, workers);
+        StatusReader reader = new StatusReader(this::runner, selected, registry, localServices, members);
         Lane planAnswers = workers.open(PLAN_ANSWERS);
         // Another member may ask at once. The lock lets its question wait until a runner can be created.
         synchronized (this) {
@@ -154,8 +154,7 @@ public final class Migration implements Feature {
                     workers,
                     question,
                     file,
-                    newSynchronizer,
-                    observer::onSecond);
+                    newSynchronizer);
         }
 
         LocalAddresses addresses = new LocalAddresses(members, mainPort);

@@ -7,6 +7,8 @@ public enum MigrationText implements Template {
     SOURCE("source {0}"),
     OWN_SERVER("this server"),
     SOURCE_CLIENTS("clients"),
+    SOURCE_SERVERS("servers of the source"),
+    FURTHER_INSTANCES("further instances"),
     SOURCE_USERS("users"),
     LOGIN_TOKENS("login tokens"),
     NAMESPACES_AND_USERS("namespaces and users"),
@@ -84,6 +86,17 @@ public enum MigrationText implements Template {
     ON_BOTH_SIDES("it is registered in both registries"),
     COPY_WITHOUT_ORIGINAL("it is a replica, but neither registry has the original"),
     COPY_ON_ITS_WAY("its replica in Roster has a health check, or is still being synchronized"),
+    MISSING_ON_SERVERS("{0} is missing on these servers of the source: {1}"),
+    SERVERS_DISAGREE("the servers of the source disagree on the health, weight or metadata of {0}"),
+    SERVER_NOT_COMPARED("{0} is not compared, so its consumers may get other instances: {1}"),
+    SERVERS_NOT_LISTED("they cannot be listed, so only those in the address are compared: {0}"),
+    NEEDS_V1_ROUTES("a Nacos cluster needs its v1 API to give replicas to all its servers. Set "
+            + "nacos.core.api.compatibility.client.enabled=true, or migrate with --read-only"),
+    MAY_BE_SWITCHING(
+            "{0} has left the source, but stays listed for now because its client may be " + "switching to Roster"),
+    NOT_REGISTERED_YET("{0} has not registered with Roster"),
+    DISABLED_BY_COPY("{0} gets no traffic because of a value copied from the source. If it should, run "
+            + "roster override with --remove"),
     MIGRATION_READ_ONLY("the migration is read-only. Run roster migrate enable-writes first"),
     MIRROR_STARTING("the migration is starting"),
     MIRROR_CONNECTING("the migration is connecting to the source"),
@@ -111,23 +124,40 @@ public enum MigrationText implements Template {
     SOURCE_STILL_REACHABLE("the source registry is still reachable. After the finish, a client with both"
             + " addresses can reconnect to the abandoned registry, and get empty instance lists"
             + " and old configurations. Finish only if each client can reach just one registry"),
-    SOURCE_STOPPED_EARLY("the source registry became unreachable before Roster saw it without clients and"
-            + " differences. Start it again and follow roster migrate status, or finish anyway"
-            + " with --force"),
+    SOURCE_STOPPED_EARLY("the source registry is unreachable, and the last comparison did not agree. Start it "
+            + "again and follow roster migrate status, or finish anyway with --force"),
+    INSTANCES_AWAITED("consumers would lose instances that have not registered with Roster ({0} in all), "
+            + "such as {1} of {2}. Wait for them or, if they have stopped, finish with --force"),
     NEXT_FIX_PROBLEMS("fix the problems, and repeat roster migrate check"),
     NEXT_START("roster migrate start{0} (do not give clients Roster's address yet)"),
     NEXT_WAIT("keep both registries running, and repeat roster migrate status"),
     NEXT_ENABLE_WRITES("roster migrate enable-writes (back up the source first, and do not give clients"
             + " Roster's address yet)"),
+    NEXT_SWITCH_ADDRESS("point the source's address at Roster, stop all its servers at once, and run roster "
+            + "migrate finish. To redeploy the applications instead, back up the source and run "
+            + "roster migrate enable-writes"),
+    NEXT_SWITCH_SOME("back up the source, and run roster migrate enable-writes. If no other namespace is "
+            + "in use, you can instead point its address at Roster, stop all its servers at once, "
+            + "and run roster migrate finish"),
+    NEXT_COMPLETE_SWITCH("if you have switched the address, stop the source now and run roster migrate finish."
+            + " Otherwise run roster migrate enable-writes, so that its consumers get Roster's "
+            + "instances"),
+    NEXT_RESOLVE_OR_ENABLE_WRITES("resolve the differences before any client switches. To send Roster's changes to the "
+            + "source, back it up and run roster migrate enable-writes"),
     NEXT_RESOLVE_DIFFERENCES("resolve the differences, and keep both registries running"),
+    NEXT_REDEPLOY("redeploy each application with only Roster's address, and then repeat roster migrate" + " status"),
     NEXT_CUT_OVER("add Roster's address to the gRPC clients, and then run roster migrate clients" + " --all"),
     NEXT_SWITCH_OTHERS("run roster migrate clients --expect 2, and point the remaining clients at Roster,"
             + " except those that need the source"),
-    NEXT_CHECK_CLIENTS("cut the clients over, and check yourself that none can reach the source. Then run"
-            + " roster migrate finish, with --force if something is still unknown"),
-    NEXT_REMOVE_SOURCE("remove the source's address from the migrated clients, block it for them, or stop"
-            + " the source if nothing else uses it. Then run roster migrate finish"),
+    NEXT_CHECK_CLIENTS("redeploy each application with only Roster's address, and check yourself that none "
+            + "uses the source. Then stop the source and run roster migrate finish, or keep it and "
+            + "add --force"),
+    NEXT_REMOVE_SOURCE("stop the source if nothing else uses it, or make sure that the migrated clients "
+            + "cannot reach it. Then run roster migrate finish"),
     NEXT_FINISH("if you have stopped the source permanently, run roster migrate finish"),
+    NEXT_AWAIT_INSTANCES("if you have pointed the source's address at Roster, stop the source, and repeat "
+            + "roster migrate status until all instances have registered. Otherwise make the source"
+            + " reachable again"),
     NEXT_RESTORE_SOURCE("make the source reachable again, because clients or data may still depend on it"),
     NEXT_COMPLETE_ROLLBACK("complete the rollback with roster migrate back, and with roster migrate clients"
             + " --expect 2 for clients that cannot be redirected. To cut over again instead, run"

@@ -40,6 +40,7 @@ public final class ActiveChecks {
     private final CheckSettings settings;
     private final BooleanSupplier enabled;
     private final AddressDoctor doctor;
+    private final ProbeBudget foreignRate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
     private volatile @Nullable CrashProbes crashProbes;
@@ -130,6 +131,23 @@ public final class ActiveChecks {
         }
         probes.probe(claim.client(), Map.of(new Address(key.ip(), check.portOf(key)), check), done);
         return true;
+    }
+
+    /** Probes an instance whose client is not connected to this cluster, unless crash detection is off. */
+    public CompletableFuture<ProbeResult> probeForeign(InstanceKey instance) {
+        CheckContext shared = context;
+        if (shared == null
+                || crashProbes == null
+                || !isOn()
+                || !registry.limits().checked().allows(instance.ip())) {
+            return CompletableFuture.completedFuture(ProbeResult.notRun("crash detection does not apply"));
+        }
+        if (!foreignRate.reserveNow(registry.nowMs())) {
+            return CompletableFuture.completedFuture(ProbeResult.notRun("too many instances are being probed"));
+        }
+        CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+        shared.probeOnce(instance.ip(), instance.port(), HealthCheck.TCP, result::complete);
+        return result;
     }
 
     /** The health checks of a service as this server sees them, sorted by instance. */

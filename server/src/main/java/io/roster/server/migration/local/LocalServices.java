@@ -14,10 +14,13 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.core.model.OverrideFields;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
+import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -27,6 +30,9 @@ import io.roster.server.storage.raft.DurableDrains;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +45,21 @@ public final class LocalServices {
     private final ChangeJournal journal;
     private final AuditLog audit;
     private final DurableDrains drains;
+    private final ActiveChecks checks;
 
     public LocalServices(
-            Registry registry, CommandExecutor executor, ChangeJournal journal, AuditLog audit, DurableDrains drains) {
+            Registry registry,
+            CommandExecutor executor,
+            ChangeJournal journal,
+            AuditLog audit,
+            DurableDrains drains,
+            ActiveChecks checks) {
         this.registry = registry;
         this.executor = executor;
         this.journal = journal;
         this.audit = audit;
         this.drains = drains;
+        this.checks = checks;
     }
 
     public <T extends @Nullable Object> void execute(RegistryCommand<T> command) {
@@ -69,6 +82,25 @@ public final class LocalServices {
 
     public List<ClaimView> claims(ServiceName service) {
         return Blocking.await(registry.claims(service));
+    }
+
+    /** Connects to the port of an instance of the source. Does not block. */
+    public CompletableFuture<ProbeResult> probe(InstanceKey key) {
+        return checks.probeForeign(key);
+    }
+
+    /** The instances that get no traffic because of a value that a migration has copied, sorted. */
+    public List<DurableDrains.Entry> disabledByCopies() {
+        return drains.entries(service -> true).stream()
+                .filter(each -> {
+                    AttributedOverride stored = override(each.service(), each.key());
+                    Set<String> copied = stored.origins().copied();
+                    return (copied.contains(OverrideFields.ENABLED)
+                                    && Objects.equals(stored.values().enabled(), false))
+                            || (copied.contains(OverrideFields.WEIGHT)
+                                    && Objects.equals(stored.values().weight(), 0.0));
+                })
+                .toList();
     }
 
     /** The override that is stored under a key. */

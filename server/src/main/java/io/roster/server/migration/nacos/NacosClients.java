@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 /** The clients and the accounts of a Nacos. Each of its servers knows only its own connections. */
 final class NacosClients implements ClientReader {
     private static final String HEARTBEATS = "#true";
-    private static final int MAX_SERVERS = 100;
 
     private final NacosSource source;
     private final NacosHttp http;
@@ -92,18 +91,7 @@ final class NacosClients implements ClientReader {
 
     @Override
     public List<String> servers() throws IOException {
-        String path = http.of("/v1/core/cluster/nodes", "/v3/admin/core/cluster/node/list");
-        JsonNode nodes = NacosHttp.list(http.get(path), path);
-        List<String> running = Streams.stream(nodes)
-                .filter(node -> !text(node, "state").equals("DOWN"))
-                .map(node -> Text.address(text(node, "ip"), node.path("port").asInt() & 0xffff))
-                .filter(Text::isName)
-                .limit(MAX_SERVERS)
-                .toList();
-        // A server alone may not know the address at which others reach it.
-        return nodes.size() > 1 && !running.isEmpty()
-                ? running
-                : List.of(http.server().toString());
+        return NacosServers.advertised(http, state -> !state.equals("DOWN"));
     }
 
     private String path(String rest) {

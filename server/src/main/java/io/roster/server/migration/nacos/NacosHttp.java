@@ -85,8 +85,30 @@ final class NacosHttp {
             api = 1;
         }
         version = text(state, "version");
+        checkNotSwitched(state);
         login.renew();
         return state;
+    }
+
+    /** Throws unless the server responds like the source. */
+    void probe() throws IOException {
+        JsonNode state = state();
+        if (state == null || !state.has("version")) {
+            throw new IOException(server + " does not respond like Nacos");
+        }
+        checkNotSwitched(state);
+    }
+
+    /** Once the address of Nacos has been pointed at Roster, the migration must not take Roster for its source. */
+    private void checkNotSwitched(JsonNode state) throws IOException {
+        if (wasNacos() && !isNacos(text(state, "version"))) {
+            throw new IOException(server + " no longer leads to Nacos");
+        }
+    }
+
+    /** Whether the check has found a real Nacos. */
+    boolean wasNacos() {
+        return isNacos(address.checkedProduct().replaceFirst("^Nacos ", ""));
     }
 
     /** Null if it does not have this route. */
@@ -109,6 +131,13 @@ final class NacosHttp {
         return there;
     }
 
+    /** The same server and account, with the routes that came before version 3. */
+    NacosHttp withEarlierRoutes() {
+        NacosHttp earlier = at(server.toString());
+        earlier.api = 2;
+        return earlier;
+    }
+
     HostAndPort server() {
         return server;
     }
@@ -119,6 +148,10 @@ final class NacosHttp {
 
     /** Roster has the same routes. */
     boolean isNacos() {
+        return isNacos(version);
+    }
+
+    private static boolean isNacos(String version) {
         return version.matches("[123]\\..*");
     }
 
@@ -236,7 +269,7 @@ final class NacosHttp {
         load.beforeRequest();
         try {
             if (method.equals("PATCH")) {
-                return data(patches.send(URI.create(base + path + '?' + form), token), parse("PATCH " + path));
+                return data(path, patches.send(URI.create(base + path + '?' + form), token), parse("PATCH " + path));
             }
             HttpURLConnection http = (HttpURLConnection) URI.create(base + path + (hasBody ? "" : '?' + form))
                     .toURL()
@@ -263,14 +296,14 @@ final class NacosHttp {
                     throw RegistryException.exhausted(
                             "the response to " + path + " has more than " + SourceAddress.MAX_BYTES + " bytes");
                 }
-                return data(status, parse(new String(body, StandardCharsets.UTF_8)));
+                return data(path, status, parse(new String(body, StandardCharsets.UTF_8)));
             }
         } catch (IOException | IllegalArgumentException failure) {
             throw new IOException("cannot reach " + server + ": " + failure.getMessage(), failure);
         }
     }
 
-    private static JsonNode data(int status, JsonNode answer) throws IOException {
+    private static JsonNode data(String path, int status, JsonNode answer) throws IOException {
         boolean isWrapped = answer.has("code") && answer.has("data");
         int code = isWrapped ? answer.path("code").asInt() : 0;
         if (status == 200 && (code == 0 || code == 200)) {
@@ -284,9 +317,16 @@ final class NacosHttp {
             throw new IOException(problem);
         }
         throw RegistryException.of(
-                status == 401 || status == 403
-                        ? RegistryException.Code.PERMISSION_DENIED
-                        : status == 404 ? RegistryException.Code.NOT_FOUND : RegistryException.Code.FAILED_PRECONDITION,
+                switch (status) {
+                    case 401, 403 -> RegistryException.Code.PERMISSION_DENIED;
+                    case 404 -> RegistryException.Code.NOT_FOUND;
+                    // The route is turned off or unknown. For a configuration, that must not look like a deletion.
+                    case 410, 501 ->
+                        path.startsWith("/v1/ns/")
+                                ? RegistryException.Code.NOT_FOUND
+                                : RegistryException.Code.FAILED_PRECONDITION;
+                    default -> RegistryException.Code.FAILED_PRECONDITION;
+                },
                 problem);
     }
 

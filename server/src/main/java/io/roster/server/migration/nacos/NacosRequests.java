@@ -19,6 +19,7 @@ import io.roster.server.migration.source.SourceReader;
 import io.roster.server.migration.source.SourceWriter;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.GroupedName;
+import io.roster.server.text.MigrationText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -247,14 +248,33 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                 NacosHttp.json(settings.metadata()));
     }
 
-    private String instancePath() {
-        return http.of("/v1/ns/instance", "/v3/client/ns/instance");
+    /**
+     * A cluster replicates an ephemeral HTTP registration only from the server that is responsible for its address, and
+     * Nacos 3.0.3 forwards only the routes of version 1 to that server (NamingConfig, DistroFilter).
+     */
+    private NacosHttp replicaRoutes() {
+        return http.api() == 3 && !isStandalone() ? http.withEarlierRoutes() : http;
+    }
+
+    private void changeInstance(String method, ServiceName service, Instance instance) throws IOException {
+        NacosHttp routes = instance.isPersistent() ? http : replicaRoutes();
+        try {
+            routes.change(
+                    method,
+                    routes.of("/v1/ns/instance", "/v3/client/ns/instance"),
+                    parameters(routes, service, instance));
+        } catch (RegistryException refusal) {
+            if (routes.api() != http.api() && refusal.code() == RegistryException.Code.NOT_FOUND) {
+                throw RegistryException.precondition(MigrationText.NEEDS_V1_ROUTES.of());
+            }
+            throw refusal;
+        }
     }
 
     @Override
     public void register(ServiceName service, Instance instance) throws IOException {
         Instance before = http.api() > 1 && instance.isPersistent() ? shown(service, instance.key()) : null;
-        http.change("POST", instancePath(), parameters(http, service, instance));
+        changeInstance("POST", service, instance);
         if (before != null && isOverridden(service, before, instance)) {
             override(service, instance);
         }
@@ -309,16 +329,17 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
 
     @Override
     public void deregister(ServiceName service, Instance instance) throws IOException {
-        http.change("DELETE", instancePath(), parameters(http, service, instance.withMetadata(Map.of())));
+        changeInstance("DELETE", service, instance.withMetadata(Map.of()));
     }
 
     @Override
     public boolean renew(ServiceName service, InstanceKey key) throws IOException {
+        NacosHttp routes = replicaRoutes();
         try {
-            JsonNode answer = http.change(
-                    http.of("PUT", "POST"),
-                    http.of("/v1/ns/instance/beat", "/v3/client/ns/instance"),
-                    parameters(http, service),
+            JsonNode answer = routes.change(
+                    routes.of("PUT", "POST"),
+                    routes.of("/v1/ns/instance/beat", "/v3/client/ns/instance"),
+                    parameters(routes, service),
                     "ip",
                     key.ip(),
                     "port",
@@ -327,7 +348,7 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                     key.cluster(),
                     "heartBeat",
                     true);
-            return http.api() == 3 || answer.path("code").asInt() == 10_200;
+            return routes.api() == 3 || answer.path("code").asInt() == 10_200;
         } catch (RegistryException unknown) {
             return false;
         }

@@ -9,8 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.roster.server.admin.rollout.Observation.Listener;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.Listing;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
@@ -19,6 +21,7 @@ import io.roster.server.migration.source.ClientReader.Remote;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Version;
 import io.roster.server.migration.source.OverrideEdit;
+import io.roster.server.migration.source.ServerReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceAddress;
 import io.roster.server.migration.source.SourceLoad;
@@ -46,6 +49,8 @@ public final class NacosSource extends NacosRequests {
     /** The pause between two questions to version 1, unless its answers take long. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** The namespaces whose new names version 3 pushes. All its clients together may watch 20 patterns. */
     private static final int WATCHED_NAMESPACES = 5;
 
@@ -57,6 +62,7 @@ public final class NacosSource extends NacosRequests {
     private final NacosConfigs configs;
     private final NacosNamespaces finder;
     private final NacosClients clients;
+    private final ServerReader servers;
     private final Map<String, NacosLink> links = new ConcurrentHashMap<>();
     private final Map<ServiceName, Listing> lists = new ConcurrentHashMap<>();
 
@@ -69,6 +75,7 @@ public final class NacosSource extends NacosRequests {
     // Confined to the thread that polls.
     private final Set<String> watched = new HashSet<>();
     private Map<ServiceName, JsonNode> polled = Map.of();
+    private long probedNanos = System.nanoTime();
     private long nextPollNanos = System.nanoTime();
 
     private NacosSource(SourceAddress address, NacosHttp http, SourceLoad load, Listener listener, Workers workers)
@@ -83,6 +90,7 @@ public final class NacosSource extends NacosRequests {
         this.configs = new NacosConfigs(http, this::link, listener);
         this.finder = new NacosNamespaces(http, namespaces);
         this.clients = new NacosClients(this, configs, finder, workers);
+        this.servers = isStandalone ? ServerReader.SINGLE : new NacosServers(http, address.servers());
     }
 
     public static Source open(SourceAddress address, SourceLoad load, Listener listener, Workers workers)
@@ -148,6 +156,11 @@ public final class NacosSource extends NacosRequests {
     @Override
     public void poll() throws IOException {
         http.login().check();
+        if (http.wasNacos() && System.nanoTime() - probedNanos > PROBE_NANOS) {
+            // After a change in DNS, the gRPC connections stay with Nacos, but HTTP requests may reach Roster.
+            http.probe();
+            probedNanos = System.nanoTime();
+        }
         if (http.api() == 1) {
             pollLists();
             return;
@@ -276,6 +289,11 @@ public final class NacosSource extends NacosRequests {
     @Override
     public ClientReader clients() {
         return clients;
+    }
+
+    @Override
+    public ServerReader cluster() {
+        return servers;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.local.LocalConfigs;
 import io.roster.server.migration.source.ClientReader;
+import io.roster.server.migration.source.ClientReader.Place;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.sync.Synchronizer;
 import io.roster.server.migration.sync.UsedNames;
@@ -25,6 +26,7 @@ public final class FinishChecker {
 
     private static final long SETTLE_MS = 5_000;
     private static final long POLL_MS = 200;
+    private static final String STOP_FIRST = "stop the source before you finish, or ";
 
     private final SelectedClients clients;
     private final Registry registry;
@@ -41,14 +43,20 @@ public final class FinishChecker {
         clients.forgetIdle();
         long startNanos = System.nanoTime();
         MoveStatus status = reader.read(0);
-        while (status.getSourceCanStop()
-                && !status.getSourceStopped()
-                && reader.verdict(status).isEmpty()
+        while (status.getState() == MoveStatus.State.STATE_RUNNING
+                && !isSettled(status)
                 && System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(SETTLE_MS)) {
             Uninterruptibles.sleepUninterruptibly(POLL_MS, TimeUnit.MILLISECONDS);
             status = reader.read(0);
         }
         return status;
+    }
+
+    private static boolean isSettled(MoveStatus status) {
+        return status.getSourceStopped()
+                || (status.getProblem().isEmpty()
+                        && status.getClientsThereUnknown().isEmpty()
+                        && (status.hasEqualMs() || status.getDifferencesCount() > 0));
     }
 
     /**
@@ -57,15 +65,21 @@ public final class FinishChecker {
      * @param synchronizer null if that of this server has not started
      */
     void check(MoveStatus status, @Nullable Synchronizer synchronizer) {
-        checkKnown("the number of clients in Roster", status.getClientsHereUnknown());
+        checkKnown("the number of clients in Roster", status.getClientsHereUnknown(), "");
         if (status.getSourceStopped()) {
             if (!status.getSourceCanStop()) {
-                throw RegistryException.precondition(MigrationText.SOURCE_STOPPED_EARLY.of());
+                List<Place> awaited = clients.providersThere();
+                throw RegistryException.precondition(
+                        awaited.isEmpty()
+                                ? MigrationText.SOURCE_STOPPED_EARLY.of()
+                                : MigrationText.INSTANCES_AWAITED.of(
+                                        awaited.size(),
+                                        awaited.get(0).address(),
+                                        awaited.get(0).service()));
             }
             return;
         }
-        checkKnown("the number of clients in the source registry", status.getClientsThereUnknown());
-
+        checkKnown("the number of clients in the source registry", status.getClientsThereUnknown(), STOP_FIRST);
         Source source = synchronizer == null ? null : synchronizer.source();
         boolean isOnBothSides = status.getClientsThere() > 0 && status.getClientsHere() > 0;
         List<UnservedFeature> staying = isOnBothSides && source != null ? unserved(source) : List.of();
@@ -73,7 +87,7 @@ public final class FinishChecker {
             throw RegistryException.precondition(
                     MigrationText.CLIENTS_ON_BOTH_SIDES.of(status.getClientsThere(), status.getClientsHere()));
         }
-        StatusReader.checkEqual(status, false);
+        StatusReader.checkEqual(status, status.getSourceCanStop());
         if (synchronizer == null || source == null) {
             throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());
         }
@@ -84,7 +98,7 @@ public final class FinishChecker {
                 key -> synchronizer.has(key.namespace())
                         && localConfigs.versions(localConfigs.find(key)).isEmpty(),
                 service -> synchronizer.has(service.namespace()) && !registry.exists(service));
-        checkKnown("what the clients of the source registry use", missing.unknown());
+        checkKnown("what the clients of the source registry use", missing.unknown(), STOP_FIRST);
         missing.configs().forEach(synchronizer::onConfig);
         missing.services().forEach(synchronizer::onService);
         Stream.concat(missing.configs().stream(), missing.services().stream())
@@ -114,10 +128,10 @@ public final class FinishChecker {
         }
     }
 
-    private static void checkKnown(String what, String whyUnknown) {
+    private static void checkKnown(String what, String whyUnknown, String alternative) {
         if (!whyUnknown.isEmpty()) {
-            throw RegistryException.precondition(
-                    what + " is unknown: " + whyUnknown + ". Check it yourself, and then finish with --force");
+            throw RegistryException.precondition(what + " is unknown: " + whyUnknown + ". Check it yourself, and then "
+                    + alternative + "finish with --force");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatusOrBuilder;
 import io.roster.server.admin.api.Sentences;
+import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import java.util.List;
@@ -17,15 +18,15 @@ final class NextStep {
     private NextStep() {}
 
     /** @param isReachable whether the source is known to respond */
-    static MoveStatus addTo(MoveStatus.Builder status, MovePlan plan, boolean isReachable) {
+    static MoveStatus addTo(MoveStatus.Builder status, SharedPlan shared, boolean isReachable) {
         // Two datacenters stay synchronized, without a cut-over.
-        boolean isReserve = plan.getOptions().getReserve();
+        boolean isReserve = shared.plan().getOptions().getReserve();
         Sentence step = switch (status.getState()) {
             case STATE_CHECKED -> afterCheck(status);
             case STATE_RUNNING ->
                 isReserve && !status.getReadOnly()
                         ? Sentence.EMPTY
-                        : whileRunning(status).of();
+                        : whileRunning(status, shared).of();
             case STATE_FINISHED -> MigrationText.NEXT_KEEP_APART.of();
             case STATE_CHECKING, STATE_UNSPECIFIED, UNRECOGNIZED -> Sentence.EMPTY;
         };
@@ -39,7 +40,7 @@ final class NextStep {
 
     /** @param last the status on which the decision to finish was based */
     static MoveStatus afterFinish(MoveStatus last, MoveStatus finished) {
-        MoveStatus.Builder status = finished.toBuilder();
+        MoveStatus.Builder status = finished.toBuilder().addAllNotes(last.getNotesList());
         boolean isCounted = last.getClientsThereUnknown().isEmpty()
                 && last.getClientsHereUnknown().isEmpty();
         MigrationText step = MigrationText.NEXT_KEEP_APART;
@@ -69,9 +70,11 @@ final class NextStep {
                 + (kinds.contains(MoveFinding.Kind.KIND_CONFLICT) ? " --conflicts theirs|ours|newest" : ""));
     }
 
-    private static MigrationText whileRunning(MoveStatusOrBuilder status) {
-        if (status.getSourceStopped()) {
-            return status.getSourceCanStop() ? MigrationText.NEXT_FINISH : MigrationText.NEXT_RESTORE_SOURCE;
+    private static MigrationText whileRunning(MoveStatusOrBuilder status, SharedPlan shared) {
+        if (status.getSourceStopped() && status.getSourceCanStop()) {
+            return MigrationText.NEXT_FINISH;
+        } else if (status.getSourceStopped()) {
+            return shared.hadAllData() ? MigrationText.NEXT_AWAIT_INSTANCES : MigrationText.NEXT_RESTORE_SOURCE;
         } else if (status.getSending().getRunning() || !status.getProblem().isEmpty()) {
             return MigrationText.NEXT_WAIT;
         } else if (status.getSending().getBack() && status.getClientsHere() > 0) {
@@ -79,14 +82,30 @@ final class NextStep {
         } else if (!status.hasEqualMs() && status.getDifferencesCount() == 0) {
             return MigrationText.NEXT_WAIT;
         } else if (status.getReadOnly()) {
-            return MigrationText.NEXT_ENABLE_WRITES;
+            return whileReadOnly(status, shared);
         } else if (!status.hasEqualMs()) {
             return MigrationText.NEXT_RESOLVE_DIFFERENCES;
         }
-        return whileEqual(status);
+        return whileEqual(status, shared.plan());
     }
 
-    private static MigrationText whileEqual(MoveStatusOrBuilder status) {
+    private static MigrationText whileReadOnly(MoveStatusOrBuilder status, SharedPlan shared) {
+        MovePlan plan = shared.plan();
+        if (!plan.getSource().getSource().startsWith("nacos:")) {
+            return MigrationText.NEXT_ENABLE_WRITES;
+        } else if (!shared.hadAllData()) {
+            return MigrationText.NEXT_RESOLVE_OR_ENABLE_WRITES;
+        } else if (status.hasEqualMs()) {
+            return plan.getSource().getNamespacesCount() == 0
+                    ? MigrationText.NEXT_SWITCH_ADDRESS
+                    : MigrationText.NEXT_SWITCH_SOME;
+        }
+        return status.getNamespacesList().stream().anyMatch(each -> each.getInstancesHere() > 0)
+                ? MigrationText.NEXT_COMPLETE_SWITCH
+                : MigrationText.NEXT_RESOLVE_OR_ENABLE_WRITES;
+    }
+
+    private static MigrationText whileEqual(MoveStatusOrBuilder status, MovePlan plan) {
         if (!status.getClientsHereUnknown().isEmpty()) {
             return MigrationText.NEXT_WAIT;
         } else if (status.getSending().getBack() && status.getClientsHere() == 0) {
@@ -96,6 +115,8 @@ final class NextStep {
             return MigrationText.NEXT_CHECK_CLIENTS;
         } else if (status.getClientsThere() == 0) {
             return status.getSourceCanStop() ? MigrationText.NEXT_REMOVE_SOURCE : MigrationText.NEXT_WAIT;
+        } else if (!plan.hasSending() && plan.getExpectedUntilMs() == 0) {
+            return MigrationText.NEXT_REDEPLOY;
         }
         return status.getRemainingClientsList().stream()
                         .anyMatch(each -> each.getReason().isEmpty())

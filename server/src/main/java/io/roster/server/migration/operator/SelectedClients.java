@@ -3,22 +3,27 @@
 package io.roster.server.migration.operator;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.MovableClient;
+import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.RemainingClient;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.local.Blocking;
 import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.plan.ClientSelection;
+import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ClientReader.Place;
 import io.roster.server.migration.source.ClientReader.Remote;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.sync.MigrationRunner;
 import io.roster.server.migration.sync.Synchronizer;
+import io.roster.server.migration.sync.WantedReplicas;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.UnservedFeature;
@@ -27,6 +32,7 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,9 +122,14 @@ public final class SelectedClients {
         }
         known.keySet().retainAll(listed.stream().map(Remote::id).collect(Collectors.toSet()));
         ClientSelection selection = selection();
-        Set<String> providers = addresses(isReplica()).collect(Collectors.toSet());
-        Set<String> own = addresses(each -> !MigrationMarks.isCopy(each)).collect(Collectors.toSet());
+        Set<String> providers = addresses(isReplica()).collect(Collectors.toCollection(HashSet::new));
+        Set<String> own =
+                addresses(each -> !MigrationMarks.isCopy(each)).collect(Collectors.toCollection(HashSet::new));
         Supplier<Set<String>> disabled = Suppliers.memoize(this::disabledAddresses);
+        // The client of a bridge is among the connections.
+        Set<String> bridged = listed.stream().anyMatch(each -> each.address() == null) ? bridgedAddresses() : Set.of();
+        own.addAll(bridged);
+        providers.removeAll(bridged);
         List<Selected> all = new ArrayList<>();
         for (Remote client : listed) {
             boolean sendsHeartbeats = client.address() != null;
@@ -148,6 +159,18 @@ public final class SelectedClients {
         return addresses(isReplica()).findAny().isPresent();
     }
 
+    /** The instances that are registered only in the source, with the disabled ones. */
+    List<Place> providersThere() {
+        Predicate<Instance> isReplica = isReplica();
+        return allClaims()
+                .flatMap(List::stream)
+                .filter(ClaimView::isNewest)
+                .map(ClaimView::registration)
+                .filter(each -> isReplica.test(each.instance()))
+                .map(each -> new Place(each.service(), each.instance().key()))
+                .toList();
+    }
+
     /** The next search reads the clients again that have used nothing so far. */
     void forgetIdle() {
         known.values().removeIf(each -> each.namespaces().isEmpty());
@@ -159,6 +182,17 @@ public final class SelectedClients {
 
     private ClientSelection selection() {
         return ClientSelection.of(runner.get().shared().plan());
+    }
+
+    /** Without those of a window during a rollback, in which real HTTP clients take the place of their replicas. */
+    private Set<String> bridgedAddresses() {
+        SharedPlan shared = runner.get().shared();
+        MovePlan plan = shared.plan();
+        return Maps.filterValues(
+                        plan.getBridgesMap(),
+                        untilMs -> shared.times().elapsedMs(untilMs) < WantedReplicas.RETURN_MS
+                                && !(plan.getSending().getBack() && untilMs == plan.getExpectedUntilMs()))
+                .keySet();
     }
 
     private Predicate<Instance> isReplica() {
@@ -173,12 +207,17 @@ public final class SelectedClients {
                 .map(each -> Text.address(each.key().ip(), each.key().port()));
     }
 
-    /** Roster's disabled instances have replicas too, but no list shows them. Waits for the shards. */
-    private Set<String> disabledAddresses() {
+    /** One list for each service. Waits for the shards. */
+    private Stream<List<ClaimView>> allClaims() {
         return Blocking.await(Futures.all(Streams.stream(registry.names(null, null, null))
                         .map(registry::claims)
                         .toList()))
-                .stream()
+                .stream();
+    }
+
+    /** Roster's disabled instances have replicas too, but no list shows them. */
+    private Set<String> disabledAddresses() {
+        return allClaims()
                 .flatMap(claims -> LocalServices.originals(claims).values().stream())
                 .filter(each -> !each.isEnabled())
                 .map(each -> Text.address(each.key().ip(), each.key().port()))

@@ -23,6 +23,7 @@ import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.state.Registry;
+import io.roster.server.loop.Threads;
 import io.roster.server.migration.local.LocalConfigs;
 import io.roster.server.migration.local.LocalNamespaces;
 import io.roster.server.migration.local.LocalServices;
@@ -31,12 +32,15 @@ import io.roster.server.migration.plan.Findings;
 import io.roster.server.migration.plan.SyncedDigests;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ConfigReader;
+import io.roster.server.migration.source.ServerReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceConnector;
 import io.roster.server.migration.source.SourceReader;
 import io.roster.server.migration.sync.ConfigSync;
 import io.roster.server.migration.sync.NamespaceSync;
+import io.roster.server.migration.sync.ServerComparison;
 import io.roster.server.migration.sync.ServiceSync;
+import io.roster.server.migration.sync.SourceReplicas;
 import io.roster.server.migration.sync.UsedNames;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.UnservedFeature;
@@ -54,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,6 +141,9 @@ public final class SourceChecker {
         private final SourceCheck.Builder result = SourceCheck.newBuilder();
         private final Map<Kind, List<MoveFinding>> findings = new EnumMap<>(Kind.class);
 
+        /** How the servers of the source differed when each service was first read. */
+        private final Map<ServiceName, List<Sentence>> uneven = new TreeMap<>();
+
         Run(Source source, MovePlan plan) {
             this.source = source;
             this.plan = plan;
@@ -213,6 +221,7 @@ public final class SourceChecker {
                 }
                 result.addNamespaces(counts);
             }
+            checkServers();
             checkClients(source.reader().clients());
             checkUsers(source.reader().clients());
             source.reader()
@@ -245,12 +254,14 @@ public final class SourceChecker {
         }
 
         private void addRefused(String namespace, RegistryException refusal) {
+            MigrationText account = plan.getReadOnly() ? MigrationText.READING_ACCOUNT : MigrationText.WRITING_ACCOUNT;
+            Sentence reason = refusal.sentence();
             add(
                     Kind.KIND_PROBLEM,
                     CommonText.NAMESPACE.of(namespace),
-                    CommonText.EXPECTED.of(
-                            refusal.sentence(),
-                            plan.getReadOnly() ? MigrationText.READING_ACCOUNT : MigrationText.WRITING_ACCOUNT));
+                    reason.equals(MigrationText.NEEDS_V1_ROUTES.of())
+                            ? reason
+                            : CommonText.EXPECTED.of(reason, account));
         }
 
         private SourceCheck build() {
@@ -304,6 +315,9 @@ public final class SourceChecker {
                 SourceReader.Details there =
                         theirs.contains(service) ? source.reader().details(service) : null;
                 if (there != null) {
+                    uneven.put(
+                            service,
+                            ServerComparison.differences(source.reader().cluster(), service));
                     checkSettings(service, there.settings());
                     checkInstances(
                             service,
@@ -314,6 +328,20 @@ public final class SourceChecker {
                             counts);
                 }
             }
+        }
+
+        /** A difference counts if it is still there after a change would have spread. */
+        private void checkServers() throws IOException {
+            ServerReader servers = source.reader().cluster();
+            if (uneven.isEmpty()) {
+                servers.refresh();
+            }
+            uneven.values().removeIf(List::isEmpty);
+            Threads.sleep(uneven.isEmpty() ? 0 : SourceReplicas.SPREAD_MS, "comparing the servers of the source");
+            uneven.forEach((service, first) -> ServerComparison.differences(servers, service).stream()
+                    .filter(first::contains)
+                    .forEach(text -> add(Kind.KIND_DIFFERENCE, CommonText.SERVICE.of(service), text)));
+            servers.warnings().forEach(text -> add(Kind.KIND_NOTE, MigrationText.SOURCE_SERVERS.of(), text));
         }
 
         private void checkGroups(String namespace, Stream<String> groups) {

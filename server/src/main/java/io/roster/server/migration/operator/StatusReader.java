@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MovePlanOrBuilder;
 import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
 import io.roster.proto.v1.MoveStatusOrBuilder;
@@ -15,20 +17,24 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.Registry;
+import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.operator.SelectedClients.Selected;
+import io.roster.server.migration.plan.Findings;
 import io.roster.server.migration.plan.SharedPlan;
+import io.roster.server.migration.source.ClientReader.Place;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.sync.MigrationRunner;
 import io.roster.server.migration.sync.StatusReport;
 import io.roster.server.migration.sync.Synchronizer;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.CommonText;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the status of a migration together from the parts of all servers. Thread: any that may wait. */
@@ -38,9 +44,11 @@ public final class StatusReader {
     private static final long COUNTED_MS = 2_000;
 
     private static final int MAX_NAMED = 100;
+    private static final int MAX_NOTED = 1_000;
 
     private final SelectedClients clients;
     private final Registry registry;
+    private final LocalServices localServices;
     private final Members members;
 
     private final Supplier<MigrationRunner> runner;
@@ -54,9 +62,15 @@ public final class StatusReader {
      */
     private record Count(long atMs, int clients, Sentence unknown, List<RemainingClient> named) {}
 
-    public StatusReader(Supplier<MigrationRunner> runner, SelectedClients clients, Registry registry, Members members) {
+    public StatusReader(
+            Supplier<MigrationRunner> runner,
+            SelectedClients clients,
+            Registry registry,
+            LocalServices localServices,
+            Members members) {
         this.clients = clients;
         this.registry = registry;
+        this.localServices = localServices;
         this.members = members;
 
         this.runner = runner;
@@ -80,42 +94,65 @@ public final class StatusReader {
                 clients.hasProvidersThere() || isSending(runner.get().shared().plan()) ? COUNTED_MS : 0);
     }
 
-    /**
-     * Also records whether the source can be stopped.
-     *
-     * @param countedMs how old the number of the source's clients may be
-     */
+    /** @param countedMs how old the number of the source's clients may be */
     MoveStatus read(long countedMs) {
         SharedPlan shared = runner.get().shared();
-        String id = shared.plan().getId();
         MoveStatus.Builder status = observe(countedMs);
         if (status.getState() == State.STATE_RUNNING) {
-            verdict(status).ifPresent(canStop -> shared.recordVerdict(id, shared.verdictVersion(), canStop));
-            status.setSourceCanStop(shared.isRunning(id) && shared.canSourceStop() && !clients.hasProvidersThere());
+            if (status.getSourceStopped() || isUnused(status)) {
+                List<Place> awaited = clients.providersThere();
+                status.setSourceCanStop(hadAllData() && awaited.isEmpty());
+                addNotes(status, status.getSourceStopped() ? awaited : List.of(), MigrationText.NOT_REGISTERED_YET);
+            }
             if (status.getSending().getBack()) {
                 status.clearRemainingClients()
                         .addAllRemainingClients(status.getSending().getRunning() ? List.of() : named(clients.here()));
             }
+        } else if (status.getState() == State.STATE_FINISHED) {
+            addNotes(
+                    status,
+                    Lists.transform(localServices.disabledByCopies(), each -> new Place(each.service(), each.key())),
+                    MigrationText.DISABLED_BY_COPY);
         }
         Synchronizer running = runner.get().synchronizer();
         return NextStep.addTo(
-                status, shared.plan(), running != null && running.connection().responds());
+                status, shared, running != null && running.connection().responds());
     }
 
-    /** Whether the source can be stopped. Empty if the status does not show it, as while either registry restarts. */
-    Optional<Boolean> verdict(MoveStatusOrBuilder status) {
-        if (status.getState() != State.STATE_RUNNING
-                || !status.getProblem().isEmpty()
-                || !status.getClientsThereUnknown().isEmpty()) {
-            return Optional.empty();
-        } else if (status.getClientsThere() > 0
-                || status.getDifferencesCount() > 0
-                || status.getSending().getRunning()) {
-            return Optional.of(false);
+    /** Whether Roster had all data of the source when it last reached it. */
+    boolean hadAllData() {
+        SharedPlan shared = runner.get().shared();
+        return shared.isRunning(shared.plan().getId()) && shared.hadAllData();
+    }
+
+    /** Whether a running source is compared, and known to have no clients. */
+    private static boolean isUnused(MoveStatusOrBuilder status) {
+        // In a read-only migration, the source lacks the instances that have switched.
+        boolean isCompared = status.hasEqualMs()
+                || (status.getReadOnly()
+                        && status.getNamespacesList().stream().allMatch(each -> each.getWaiting() == 0));
+        return isCompared
+                && status.getClientsThere() == 0
+                && !status.getSending().getRunning()
+                && Stream.of(
+                                status.getProblem(),
+                                status.getClientsThereUnknown(),
+                                status.getClientsHereUnknown(),
+                                status.getUsageUnknown())
+                        .allMatch(String::isEmpty);
+    }
+
+    private static void addNotes(MoveStatus.Builder status, List<Place> instances, MigrationText text) {
+        instances.stream()
+                .limit(MAX_NOTED)
+                .forEach(each -> status.addNotes(Findings.of(
+                        MoveFinding.Kind.KIND_NOTE, CommonText.SERVICE.of(each.service()), text.of(each.address()))));
+        if (instances.size() > MAX_NOTED) {
+            status.addNotes(Findings.of(
+                    MoveFinding.Kind.KIND_NOTE,
+                    MigrationText.FURTHER_INSTANCES.of(),
+                    Integer.toString(instances.size() - MAX_NOTED)));
         }
-        return status.hasEqualMs() && status.getClientsHereUnknown().isEmpty()
-                ? Optional.of(status.getUsageUnknown().isEmpty() && !clients.hasProvidersThere())
-                : Optional.empty();
     }
 
     /** Those that can be redirected come first, so that the list shows whether there are any. */
@@ -129,9 +166,9 @@ public final class StatusReader {
     }
 
     /** The facts of the status, without the conclusions. */
-    MoveStatus.Builder observe(long countedMs) {
+    private MoveStatus.Builder observe(long countedMs) {
         List<MoveAnswer> answers =
-                runner.get().shared().ask(MoveQuestion.newBuilder().setWantsStatus(true));
+                runner.get().lastComparison().ask(MoveQuestion.newBuilder().setWantsStatus(true));
         MovePlan plan = runner.get().shared().plan();
         MoveStatus.Builder status = MoveStatus.newBuilder();
         if (plan.getState() == State.STATE_RUNNING) {

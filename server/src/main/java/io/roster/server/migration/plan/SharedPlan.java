@@ -150,24 +150,24 @@ public final class SharedPlan {
         return agreed;
     }
 
-    /** Whether the registries were equal and no client depended on the source when a server last reached it. */
-    public boolean canSourceStop() {
+    /** Whether Roster had all data of the source when a server last reached it. */
+    public boolean hadAllData() {
         return verdictVersion() % 2 == 1;
     }
 
-    /** Grows with each change of {@link #canSourceStop}. */
+    /** Grows with each change of {@link #hadAllData}. */
     public long verdictVersion() {
         SourceVerdict known = verdict;
         return known.getPlanId().equals(plan.getId()) ? known.getVersion() : 0;
     }
 
     /**
-     * Changes {@link #canSourceStop}, and saves it here and on the other servers.
+     * Changes {@link #hadAllData}, and saves it here and on the other servers.
      *
      * @param seenVersion the version before the source was observed; a change since then is kept
      */
-    public void recordVerdict(String id, long seenVersion, boolean canStop) {
-        if (canStop != (seenVersion % 2 == 1)) {
+    public void recordVerdict(String id, long seenVersion, boolean hasAllData) {
+        if (hasAllData != (seenVersion % 2 == 1)) {
             acceptVerdict(SourceVerdict.newBuilder()
                     .setPlanId(id)
                     .setVersion(seenVersion + 1)

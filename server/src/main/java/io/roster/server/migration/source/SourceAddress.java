@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param servers main ports; each connection uses the first one that answers
  * @param path empty, or {@code /} and a path
  * @param password a token if there is no user
+ * @param checkedProduct what the check has found there; empty until then
  */
 public record SourceAddress(
         String text,
@@ -41,7 +42,8 @@ public record SourceAddress(
         Map<String, String> options,
         String user,
         String password,
-        CheckedNetworks networks) {
+        CheckedNetworks networks,
+        String checkedProduct) {
     /** The longest answer of a source. */
     public static final int MAX_BYTES = 64 << 20;
 
@@ -94,7 +96,8 @@ public record SourceAddress(
                     options,
                     request.getUser(),
                     request.getPassword(),
-                    networks);
+                    networks,
+                    "");
         } catch (IllegalArgumentException malformed) {
             throw wrong;
         }
@@ -111,6 +114,10 @@ public record SourceAddress(
             throw new IllegalArgumentException(text);
         }
         return HostAndPort.fromParts(server.host(), server.portOr(8848));
+    }
+
+    SourceAddress withCheckedProduct(String product) {
+        return new SourceAddress(text, scheme, servers, path, options, user, password, networks, product);
     }
 
     /** The mark of the copies of its instances. */

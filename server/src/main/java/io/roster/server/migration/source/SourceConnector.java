@@ -31,7 +31,8 @@ public final class SourceConnector {
     }
 
     public Source open(MovePlan plan, SourceLoad load, SourceReader.Listener listener) throws IOException {
-        SourceAddress address = address(plan.getSource());
+        SourceAddress address =
+                address(plan.getSource()).withCheckedProduct(plan.getCheck().getProduct());
         Source source = Objects.requireNonNull(openers.get(address.scheme())).open(address, load, listener);
         return plan.getReadOnly() ? new Source(source.reader(), null) : source;
     }

@@ -86,6 +86,10 @@ public interface SourceReader extends AutoCloseable {
 
     ClientReader clients();
 
+    default ServerReader cluster() {
+        return ServerReader.SINGLE;
+    }
+
     @Override
     void close();
 }

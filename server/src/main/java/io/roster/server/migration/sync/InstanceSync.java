@@ -44,9 +44,12 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     private final SourceReplicas remote;
     private final OverrideSync overrides;
     private final DisabledInstances disabled;
+    private final DepartedInstances departed;
 
     /** Its settings and persistent instances. */
     final ServiceSync durable;
+
+    final ServerComparison servers;
 
     private @Nullable WantedReplicas wanted;
     private @Nullable Source connection;
@@ -59,6 +62,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
 
     private volatile int countHere;
     private volatile int countThere;
+    private volatile boolean hasRejections;
 
     InstanceSync(
             Synchronizer synchronizer,
@@ -74,6 +78,8 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         this.remote = new SourceReplicas(service, synchronizer.mark(), synchronizer.syncsOverrides());
         this.overrides = new OverrideSync(service, localServices, synchronizer, remote);
         this.disabled = new DisabledInstances(service);
+        this.departed = new DepartedInstances(localServices::probe, this::request);
+        this.servers = new ServerComparison(synchronizer, service, journal);
         this.durable = new ServiceSync(synchronizer, service, registry, localServices, journal);
     }
 
@@ -117,6 +123,9 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     void syncAlone() {
         localServices.check(service);
         List<ClaimView> claims = localServices.claims(service);
+        if (wanted == null && awaitsSwitch()) {
+            overrides.adopt(claims);
+        }
         overrides.copyForArrivals(claims);
         writeHere(claims, update(claims, null));
     }
@@ -170,7 +179,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
             }
         }
         planVersion = version;
-        if (copies.isWaiting() || !isOwned) {
+        if (copies.isWaiting() || !departed.all().isEmpty() || !isOwned) {
             again(WAITING_MS);
         }
         noticeDurableChanges(claims, now, before);
@@ -182,13 +191,33 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         if (!isOwned) {
             return List.of();
         }
-        List<Sentence> found =
-                new ListDifferences(remote, synchronizer.plan().getReadOnly()).of(claims, now, copies, refusals);
+        if (!now.equals(before)) {
+            servers.request();
+        }
+        hasRejections = !refusals.isEmpty() || !overrides.refusals().isEmpty();
+        List<Sentence> found = new ListDifferences(remote, synchronizer.plan().getReadOnly(), departed())
+                .of(claims, now, copies, refusals);
         overrides
                 .refusals()
                 .forEach((key, reason) ->
                         found.add(MigrationText.OVERRIDE_NOT_COPIED.of(Text.address(key.ip(), key.port()), reason)));
         return found;
+    }
+
+    /** The lists also differ while clients switch and the source stops, but then it is the source that lacks something. */
+    @Override
+    boolean lacksData(long nowMs) {
+        return super.lacksData(nowMs) && (hasRejections || !isCompared());
+    }
+
+    /** The instances that have left the source, and are still listed here. */
+    Set<InstanceKey> departed() {
+        return departed.all().keySet();
+    }
+
+    /** Whether the operator may point the address of the source at Roster, without announcing it. */
+    private boolean awaitsSwitch() {
+        return synchronizer.plan().getReadOnly() && synchronizer.syncsOverrides();
     }
 
     /** Between two sites, persistent instances are a reserve, too. Else {@link ServiceSync} has them. */
@@ -248,6 +277,11 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
                 && !connection.reader().isStandalone()) {
             copies.keepBesideStale(connected(claims), synchronizer.nowMs());
         }
+        if (awaitsSwitch()) {
+            departed.update(ours.keySet(), theirs, synchronizer.nowMs());
+        } else {
+            departed.clear();
+        }
         countHere = copies.countHere();
         countThere = copies.countThere();
         return copies;
@@ -282,6 +316,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         Client client = synchronizer.clients().of(service);
         Map<InstanceKey, Instance> present = ownReplicas(claims);
         Map<InstanceKey, Instance> next = marked(copies.here(), synchronizer.origin());
+        marked(departed.all(), synchronizer.origin()).forEach(next::putIfAbsent);
 
         List<Registration> all = claims.stream()
                 .map(ClaimView::registration)
@@ -345,6 +380,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     /** Ends it; its replicas stay. Only for the running step. Completes when the service's durable data is compared no more. */
     CompletableFuture<?> stop() {
         end();
+        servers.end();
         if (isSubscribed) {
             registry.unsubscribe(service, this);
         }

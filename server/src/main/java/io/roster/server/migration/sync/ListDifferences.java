@@ -18,12 +18,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes how the lists of one service differ between the registries, and why. */
-record ListDifferences(SourceReplicas remote, boolean isReadOnly) {
+/**
+ * Describes how the lists of one service differ between the registries, and why.
+ *
+ * @param departed the instances that only Roster lists on purpose
+ */
+record ListDifferences(SourceReplicas remote, boolean isReadOnly, Set<InstanceKey> departed) {
 
     List<Sentence> of(
             List<ClaimView> claims,
@@ -39,7 +44,7 @@ record ListDifferences(SourceReplicas remote, boolean isReadOnly) {
         List<Sentence> found = new ArrayList<>();
         for (InstanceKey key : new TreeSet<>(Sets.union(here.keySet(), there.keySet()))) {
             Sentence difference = difference(here.get(key), there.get(key), now.isProtected());
-            if (difference != null) {
+            if (difference != null && !departed.contains(key)) {
                 boolean isOverridden = claims.stream()
                         .anyMatch(claim ->
                                 (claim.override() != null || !claim.drains().isEmpty())

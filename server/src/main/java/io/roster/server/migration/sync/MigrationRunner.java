@@ -27,6 +27,7 @@ import io.roster.server.migration.local.LocalClients;
 import io.roster.server.migration.local.LocalConfigs;
 import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.plan.ClientSelection;
+import io.roster.server.migration.plan.LastComparison;
 import io.roster.server.migration.plan.PlanFile;
 import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.source.ClientReader;
@@ -70,8 +71,8 @@ public final class MigrationRunner implements AutoCloseable {
     private final AccessControl access;
 
     private final BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer;
-    private final Runnable onSecond;
     private final SharedPlan shared;
+    private final LastComparison lastComparison;
     private final Lane lane;
 
     /** Written on the lane. */
@@ -88,7 +89,6 @@ public final class MigrationRunner implements AutoCloseable {
      * Reads the saved plan.
      *
      * @param file null if the server writes no files
-     * @param onSecond called every second while a migration runs; must not block
      */
     public MigrationRunner(
             Registry registry,
@@ -101,9 +101,7 @@ public final class MigrationRunner implements AutoCloseable {
             Workers workers,
             Question<MoveQuestion, byte[]> question,
             @Nullable PlanFile file,
-            BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer,
-            Runnable onSecond) {
-        this.onSecond = onSecond;
+            BiFunction<MovePlan, SharedPlan, Synchronizer> newSynchronizer) {
         this.registry = registry;
         this.localServices = localServices;
         this.localConfigs = localConfigs;
@@ -114,10 +112,15 @@ public final class MigrationRunner implements AutoCloseable {
         this.newSynchronizer = newSynchronizer;
         this.lane = workers.open(RUNNING);
         this.shared = new SharedPlan(members, journal, question, file, this::answer, this::onPlan);
+        this.lastComparison = new LastComparison(shared, members, registry::nowMs);
     }
 
     public SharedPlan shared() {
         return shared;
+    }
+
+    public LastComparison lastComparison() {
+        return lastComparison;
     }
 
     /** Null unless it runs. */
@@ -200,9 +203,8 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     private void everySecond() {
-        shared.ask(MoveQuestion.newBuilder());
+        lastComparison.ask(MoveQuestion.newBuilder());
         journal.save();
-        onSecond.run();
         if (++rounds % SAVED_EVERY == 0) {
             shared.save();
         }
@@ -259,6 +261,7 @@ public final class MigrationRunner implements AutoCloseable {
                 running.finalComparison().start();
             }
             answer.setIsComparing(running.finalComparison().isRunning());
+            running.hasAllData().ifPresent(answer::setHasAllData);
         }
         if (!question.getWantsStatus() && !question.getWantsClients()) {
             return answer;

@@ -115,6 +115,14 @@ final class OverrideSync {
         return InstanceFacts.effective(registered, isDown, own, claim.drains());
     }
 
+    /** The replicas of an earlier run or another server show what the source had, even if it has stopped since. */
+    void adopt(List<ClaimView> claims) {
+        claims.stream()
+                .map(claim -> claim.registration().instance())
+                .filter(each -> MigrationMarks.isFrom(each, synchronizer.origin()))
+                .forEach(each -> originals.putIfAbsent(each.key(), each));
+    }
+
     /** Copies the values of the instances whose clients have just come here. It does not need the source. */
     void copyForArrivals(List<ClaimView> claims) {
         Set<InstanceKey> present = new HashSet<>();

@@ -193,13 +193,21 @@ public final class SourceReplicas {
                 : hasSameValues(present, copy);
     }
 
+    /**
+     * An original does not show whether it has an override. If its client is redirected and reconnects to another server
+     * of the source, that override expires unless the replica beside it is registered again.
+     */
+    private boolean mayBeOverridden(InstanceKey key) {
+        return overridden.mayBeOverridden(key) || (syncsOverrides && originals.contains(key));
+    }
+
     private void write(Source source, Instance copy, boolean isRemoval, long nowMs) throws IOException {
         String refusal = null;
         try {
             if (isRemoval) {
                 remove(source, copy);
             } else {
-                boolean isOverridden = overridden.mayBeOverridden(copy.key());
+                boolean isOverridden = mayBeOverridden(copy.key());
                 Instance leased =
                         MigrationMarks.withLongLease(copy, isOverridden ? 1 + Math.floorMod(nowMs, 99_991) : 0);
                 source.writer().register(service, leased);
@@ -259,11 +267,13 @@ public final class SourceReplicas {
                 .filter(copy -> renewalsMs.getOrDefault(copy.key(), Long.MAX_VALUE) <= nowMs)
                 .toList();
         for (Instance copy : Iterables.limit(due, RENEWED_AT_ONCE)) {
-            boolean isOverridden = overridden.mayBeOverridden(copy.key());
+            boolean isOverridden = mayBeOverridden(copy.key());
             renewalsMs.put(copy.key(), nowMs + (isOverridden ? SPREAD_MS : RENEW_MS));
+            // An HTTP client has the same place as a replica, so only a gRPC client is listed beside one.
+            boolean mayBeReplaced = isReturning.test(copy.key()) && !doubledMs.containsKey(copy.key());
             // A heartbeat would make it healthy.
             if (!copy.isHealthy()
-                    || (isOverridden && !isReturning.test(copy.key()))
+                    || (isOverridden && !mayBeReplaced)
                     || !source.writer().renew(service, copy.key())) {
                 write(source, copy, false, nowMs);
             }

@@ -9,6 +9,7 @@ import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MovedNamespace;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.migration.plan.Findings;
+import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class StatusReport {
     private final long nowMs;
     private final Map<String, MovedNamespace.Builder> namespaces = new TreeMap<>();
     private final List<MoveFinding> differences = new ArrayList<>();
+    private final List<MoveFinding> notes = new ArrayList<>();
 
     StatusReport(long nowMs) {
         this.nowMs = nowMs;
@@ -40,9 +42,12 @@ public final class StatusReport {
         MovedNamespace.Builder sum = namespace(item.namespace());
         sum.setInstancesHere(sum.getInstancesHere() + item.countHere())
                 .setInstancesThere(sum.getInstancesThere() + item.countThere());
-        if (item.isWaiting(nowMs) || item.durable.isWaiting(nowMs)) {
+        item.departed()
+                .forEach(key ->
+                        addNote(item.subject(), MigrationText.MAY_BE_SWITCHING.of(Text.address(key.ip(), key.port()))));
+        if (item.isWaiting(nowMs) || item.durable.isWaiting(nowMs) || item.servers.isWaiting(nowMs)) {
             sum.setWaiting(sum.getWaiting() + 1);
-        } else if (addDifferences(item, item.durable)) {
+        } else if (addDifferences(item, item.durable, item.servers)) {
             sum.setDifferentServices(sum.getDifferentServices() + 1);
         } else {
             sum.setEqualServices(sum.getEqualServices() + 1);
@@ -74,6 +79,10 @@ public final class StatusReport {
         return !texts.isEmpty();
     }
 
+    void addNote(Sentence subject, Sentence text) {
+        notes.add(Findings.of(MoveFinding.Kind.KIND_NOTE, subject, text));
+    }
+
     MoveStatus.Builder status() {
         MoveStatus.Builder status = MoveStatus.newBuilder();
         namespaces.values().forEach(status::addNamespaces);
@@ -81,6 +90,11 @@ public final class StatusReport {
                 .sorted(Comparator.comparing(MoveFinding::getSubject))
                 .limit(MAX_DIFFERENCES)
                 .forEach(status::addDifferences);
+        notes.stream()
+                .distinct()
+                .sorted(Comparator.comparing(MoveFinding::getSubject))
+                .limit(MAX_DIFFERENCES)
+                .forEach(status::addNotes);
         return status;
     }
 
@@ -95,6 +109,7 @@ public final class StatusReport {
         for (MoveStatus part : parts) {
             part.getNamespacesList().forEach(each -> add(each, all.namespace(each.getId())));
             all.differences.addAll(part.getDifferencesList());
+            all.notes.addAll(part.getNotesList());
             add(part.getLoad(), load);
         }
         MoveStatus.Builder status = all.status().setLoad(load).setServers(parts.size());

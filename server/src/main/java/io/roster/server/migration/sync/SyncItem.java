@@ -258,6 +258,11 @@ public abstract class SyncItem {
                 .map(Map.Entry::getKey);
     }
 
+    /** Whether a difference means that Roster may lack data of the source. */
+    boolean lacksData(long nowMs) {
+        return !isWaiting(nowMs) && differences(nowMs).findAny().isPresent();
+    }
+
     /** A change of one side. */
     @FunctionalInterface
     public interface Write {

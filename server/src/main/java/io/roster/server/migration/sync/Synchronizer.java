@@ -29,6 +29,7 @@ import io.roster.server.migration.plan.SyncedDigests;
 import io.roster.server.migration.plan.WorkAssignment;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ConfigReader;
+import io.roster.server.migration.source.ServerReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceConnection;
 import io.roster.server.migration.source.SourceConnector;
@@ -48,6 +49,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +81,9 @@ public final class Synchronizer implements SourceReader.Listener {
 
     private static final long LEAST_REFRESH_MS = 60_000;
 
+    /** The pause between two searches for the servers of the source, and the least period of their comparison. */
+    private static final long SERVERS_MS = 5_000;
+
     /** The most services, and the most configurations, of one server. */
     private static final int MAX_ITEMS = 200_000;
 
@@ -92,8 +97,11 @@ public final class Synchronizer implements SourceReader.Listener {
     private static final Purpose VALUES =
             new Purpose("migration-values", "comparisons of durable values", 3, MAX_WAITING);
 
-    /** Five periodic tasks, of which four may wait for long. Each is queued at most once. */
-    private static final Purpose POLLING = new Purpose("migration-polling", "periodic tasks", 4, 5);
+    /** A server of the source that does not respond must not delay the synchronization. */
+    private static final Purpose SERVERS = new Purpose("migration-servers", "comparisons of servers", 3, MAX_WAITING);
+
+    /** Six periodic tasks, of which five may wait for long. Each is queued at most once. */
+    private static final Purpose POLLING = new Purpose("migration-polling", "periodic tasks", 5, 6);
 
     /** How long {@link #close} waits for the running comparisons of each lane, which may be writing a file. */
     private static final long CLOSE_MS = 1_000;
@@ -116,6 +124,7 @@ public final class Synchronizer implements SourceReader.Listener {
     private final Map<ConfigKey, ConfigSync> configs = new ConcurrentHashMap<>();
     private final Lane urgent;
     private final Lane other;
+    private final Lane servers;
     private final Lane timers;
     private final NamespaceSync namespaces;
     private final ReplicaOwners clients;
@@ -171,6 +180,7 @@ public final class Synchronizer implements SourceReader.Listener {
         this.agreed = shared.agreed();
         this.urgent = workers.open(INSTANCES);
         this.other = workers.open(VALUES);
+        this.servers = workers.open(SERVERS);
         this.timers = workers.open(POLLING);
         this.clients = localClients.newReplicaOwners(origin, nowMs());
         this.connection = new SourceConnection(() -> connector.open(plan, load, this), this::nowMs, this::onConnected);
@@ -184,6 +194,7 @@ public final class Synchronizer implements SourceReader.Listener {
         repeat(1_000, load::onSecond);
         repeat(NAMES_MS, this::findNames);
         repeat(TICK_MS, this::findUsedNames);
+        repeat(SERVERS_MS, () -> sourceServers().refresh());
     }
 
     private void repeat(long pauseMs, Runnable task) {
@@ -198,6 +209,7 @@ public final class Synchronizer implements SourceReader.Listener {
         return Streams.concat(
                 services.values().stream(),
                 services.values().stream().map(each -> each.durable),
+                services.values().stream().map(each -> each.servers),
                 configs.values().stream(),
                 Stream.of(namespaces));
     }
@@ -415,6 +427,7 @@ public final class Synchronizer implements SourceReader.Listener {
         });
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
+        sourceServers().warnings().forEach(each -> report.addNote(MigrationText.SOURCE_SERVERS.of(), each));
         UsageRead used = usage;
         MoveStatus.Builder status =
                 report.status().setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
@@ -431,9 +444,21 @@ public final class Synchronizer implements SourceReader.Listener {
                 .build();
     }
 
-    /** Whether this server's items are compared and equal. */
-    public boolean isEqual() {
-        return equalSinceMs != null;
+    private ServerReader sourceServers() {
+        Source source = source();
+        return source == null ? ServerReader.SINGLE : source.reader().cluster();
+    }
+
+    /** Whether Roster has all data of the source, for this server's items. Empty while that is not known. */
+    Optional<Boolean> hasAllData() {
+        long nowMs = nowMs();
+        boolean lacksData = items().anyMatch(item -> item.lacksData(nowMs));
+        boolean isCompared = equalSinceMs != null || items().noneMatch(item -> item.isWaiting(nowMs));
+        UsageRead used = usage;
+        boolean isCurrent = used != null && used.source() == source();
+        return problem().isEmpty() && (lacksData || (isCompared && isCurrent))
+                ? Optional.of(!lacksData)
+                : Optional.empty();
     }
 
     Sentence problem() {
@@ -447,6 +472,7 @@ public final class Synchronizer implements SourceReader.Listener {
     void close(boolean isFinished) {
         isClosed = true;
         timers.close();
+        servers.close();
         // Running comparisons are not interrupted, and those that wait return at once.
         Source source = source();
         if (source != null) {
@@ -564,6 +590,14 @@ public final class Synchronizer implements SourceReader.Listener {
 
     long refreshMs() {
         return Math.max(LEAST_REFRESH_MS, 1_000L * (services.size() + configs.size()) / REFRESHED_PER_SECOND);
+    }
+
+    long serverComparisonMs() {
+        return Math.max(SERVERS_MS, 1_000L * services.size() / REFRESHED_PER_SECOND);
+    }
+
+    Executor serverThreads() {
+        return servers::offer;
     }
 
     /** For lists, which must not wait for configurations. */

@@ -89,6 +89,10 @@ public final class WantedReplicas {
             theirs = there;
             missing.keySet()
                     .removeIf(key -> there.containsKey(key) || here.containsKey(key) || nowMs >= missingUntilMs);
+        } else {
+            // These clients have switched. Their replicas must not return when they deregister.
+            theirs = Map.copyOf(Maps.filterKeys(theirs, key -> !here.containsKey(key)));
+            missing.keySet().removeAll(here.keySet());
         }
         arrivalsMs
                 .entrySet()

@@ -105,7 +105,8 @@ final class RecordedNacos implements AutoCloseable {
                 Map.of("grpc", Integer.toString(grpc.getPort())),
                 user,
                 password,
-                CheckedNetworks.LOOPBACK);
+                CheckedNetworks.LOOPBACK,
+                "");
     }
 
     private synchronized Message respond(String request, boolean isStep, Callable<Message> forward) {

@@ -54,4 +54,17 @@ class SourceReplicasTest {
         onList(1, COPY);
         assertThat(calls).containsExactly("deregister");
     }
+
+    @Test
+    void aReplicaBesideItsOriginalIsRegisteredAgainBeforeAnOverrideWouldExpire() throws IOException {
+        SourceReplicas bridges =
+                new SourceReplicas(new ServiceName("public", "DEFAULT_GROUP", "orders"), "mirror", true);
+        Map<InstanceKey, Instance> wanted = Map.of(COPY.key(), COPY);
+        bridges.update(source, new SourceReader.Listing(List.of(ORIGINAL), false), wanted, true, 0);
+        bridges.update(source, new SourceReader.Listing(List.of(ORIGINAL, COPY), false), wanted, true, 1_000);
+        calls.clear();
+
+        bridges.renew(source, wanted, key -> true, 30_000);
+        assertThat(calls).containsExactly("register");
+    }
 }

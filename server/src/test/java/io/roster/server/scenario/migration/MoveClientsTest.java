@@ -46,7 +46,7 @@ class MoveClientsTest extends Sites {
         NacosPeer both = consumer(there, 5, "prod", "test");
         migrate(here, there, "prod");
         assertThat(here.roster("migrate", "status"))
-                .contains("3 clients in the source", "127.0.1.1", "127.0.1.2", "Next: add Roster's address")
+                .contains("3 clients in the source", "127.0.1.1", "127.0.1.2", "Next: redeploy each application")
                 .containsPattern("127.0.1.5 .*no: it also uses the namespace test");
 
         assertThat(here.roster("migrate", "clients", "--all")).contains("Asked 2 of 2 clients", "1 more cannot");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("migration")
 @Execution(ExecutionMode.CONCURRENT)
 class MoveFinishTest extends Sites {
-    private static final String EARLY = "became unreachable before Roster saw it without clients and differences";
+    private static final String EARLY = "the last comparison did not agree";
 
     @Test
     void eachCommandNamesTheNextStepAndTheFinishWarnsFirst() throws IOException {
@@ -41,13 +41,13 @@ class MoveFinishTest extends Sites {
         assertThat(here.roster("migrate", "check", Api.NACOS_2.at(there.port()), "--read-only"))
                 .contains("Next: roster migrate start --read-only (do not give clients");
         here.roster("migrate", "start", "--read-only");
-        awaitNext(here, "roster migrate enable-writes");
+        awaitNext(here, "point the source's address at Roster");
         here.roster("migrate", "enable-writes");
-        awaitNext(here, "run roster migrate clients --expect");
+        awaitNext(here, "redeploy each application");
         assertThat(here.roster("status")).containsPattern("Migration +two-way with .*the registries are equal");
         there.deregister("orders", 1, true);
         here.register("orders", 1);
-        awaitNext(here, "remove the source's address");
+        awaitNext(here, "stop the source if nothing else uses it");
 
         assertThat(here.roster("migrate", "finish"))
                 .startsWith("roster: warning: the source registry is still reachable")
@@ -75,7 +75,7 @@ class MoveFinishTest extends Sites {
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         List<Site> members = cluster(ports, Map.of());
         members.get(0).mirror(Api.NACOS_2.at(there.port()));
-        awaitNext(members.get(0), "remove the source's address");
+        awaitNext(members.get(0), "stop the source if nothing else uses it");
         there.close();
         members.forEach(Site::close);
 
@@ -92,7 +92,7 @@ class MoveFinishTest extends Sites {
         here.awaitPorts("orders", 1);
         way.lead(0);
 
-        assertRejected(here);
+        assertRejected(here, "127.0.0.9:1 of public/DEFAULT_GROUP/orders");
     }
 
     @Test
@@ -107,7 +107,7 @@ class MoveFinishTest extends Sites {
         there.close();
         here.close();
 
-        assertRejected(site("here"));
+        assertRejected(site("here"), EARLY);
     }
 
     private void awaitSavedVerdict(int parity) {
@@ -124,12 +124,11 @@ class MoveFinishTest extends Sites {
         });
     }
 
-    private static void assertRejected(Site here) {
+    private static void assertRejected(Site here, String reason) {
         eventually(() -> assertThatThrownBy(() -> here.roster("migrate", "status"))
-                .hasMessageContainingAll(
-                        "Next: make the source reachable again", "the source registry cannot be reached")
+                .hasMessageContainingAll("make the source reachable again", "the source registry cannot be reached")
                 .hasMessageNotContaining("registries differ"));
-        assertThatThrownBy(() -> here.roster("migrate", "finish")).hasMessageContaining(EARLY);
+        assertThatThrownBy(() -> here.roster("migrate", "finish")).hasMessageContaining(reason);
     }
 
     private static void awaitNext(Site here, String step) {

@@ -24,12 +24,16 @@ public final class MigrationStatusText {
             case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " is running.");
             case STATE_CHECKED -> printCheck(status, out);
             case STATE_RUNNING -> printMirror(status, out);
-            case STATE_FINISHED -> line(out, "The migration is finished: syncing has stopped.");
+            case STATE_FINISHED -> {
+                line(out, "The migration is finished: syncing has stopped.");
+                printFindings(status.getNotesList(), out);
+            }
             case STATE_UNSPECIFIED, UNRECOGNIZED ->
                 line(
                         out,
                         status.getProblem().isEmpty()
                                 ? "There is no migration. Begin with: roster migrate check nacos://HOST:8848 --read-only"
+                                        + " (or, if downtime is acceptable, import a database dump with roster config import)"
                                 : "problem: " + status.getProblem());
         }
         printNextStep(status, out);
