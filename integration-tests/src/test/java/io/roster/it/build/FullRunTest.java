@@ -78,8 +78,8 @@ class FullRunTest {
         assertThat(stepsOf(".ci/run --full")).isEqualTo(EVERYTHING);
 
         assertThat(stepsOf(".ci/run --full -Droster.seed=2")).isEqualTo(EVERYTHING);
-        assertThat(stepsOf(".ci/run --pre-release b")).isEqualTo("build b");
-        assertThat(stepsOf(".ci/run --pre-release")).isEqualTo("build quick gate gate a c");
+        assertThat(stepsOf(".ci/run --pre-release b --skip-nacos")).isEqualTo("build b");
+        assertThat(stepsOf(".ci/run --pre-release --skip-nacos")).isEqualTo("build quick gate gate a c");
         assertThat(stepsOf("JAVA_HOME=../jdk .ci/run --full")).isEqualTo(EVERYTHING);
         assertThat(stepsOf("touch untracked && .ci/run --full")).isEqualTo(EVERYTHING);
     }
@@ -109,6 +109,21 @@ class FullRunTest {
         assertThat(shell("FAIL=lint .ci/run").exitCode()).isEqualTo(1);
 
         assertThat(stepsOf(".ci/run --full")).isEqualTo("build quick gate gate");
+    }
+
+    @Test
+    void aRunBeforeAReleaseNeedsARealNacosUnlessItIsSkipped() throws Exception {
+        write(".ci/suites", "a 1 cds - first\nmigration 1 cds - second\n");
+        for (String rest : List.of("", "a migration", "-Droster.nacos=n", "-Droster.nacos= -Droster.mysql=m")) {
+            assertThat(shell(".ci/run --pre-release " + rest).exitCode())
+                    .as(rest)
+                    .isEqualTo(2);
+        }
+        assertThat(stepsOf(".ci/run --pre-release a")).isEqualTo("build a");
+        assertThat(shell(".ci/run --pre-release migration --skip-nacos").succeeded())
+                .contains("was not tested");
+        assertThat(stepsOf(".ci/run --pre-release migration -Droster.nacos=n -Droster.mysql=m"))
+                .isEqualTo("build migration");
     }
 
     @Test
