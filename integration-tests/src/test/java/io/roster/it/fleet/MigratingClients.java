@@ -19,7 +19,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The applications of a migration. Those with gRPC use an address server, and those with HTTP a virtual IP. Each registry
- * also has observers that cannot move: a gRPC consumer, and a poller for each server. Used by one thread.
+ * The applications of a migration. By default, those with gRPC use an address server, and those with HTTP a virtual IP.
+ * Each server also has observers that cannot move: a gRPC consumer and a poller. Used by one thread.
  */
 final class MigratingClients implements AutoCloseable {
 
@@ -49,9 +48,10 @@ final class MigratingClients implements AutoCloseable {
     private final Map<String, MigrationOracle.Consumer> consumers = new ConcurrentHashMap<>();
     private final Map<String, Polling> pollers = new HashMap<>();
     private final Set<String> redirectable = new TreeSet<>();
-    private final Set<Provider> httpProviders = new HashSet<>();
+    private final Map<Provider, ClientKind> providers = new HashMap<>();
     private final ExternalProgram version1;
     private final ExternalProgram version2;
+    private List<String> serverAddr = List.of();
 
     MigratingClients(Path folder, MigrationOracle oracle, Side first) throws IOException {
         this.folder = folder;
@@ -62,14 +62,33 @@ final class MigratingClients implements AutoCloseable {
         version2 = launch(NacosVersion.V2_5_1);
     }
 
+    /** The applications that start from now on have only these addresses. */
+    void configure(List<String> addresses) {
+        serverAddr = addresses;
+    }
+
     void provide(ClientKind kind, Provider provider, String lane) {
-        if (kind == ClientKind.NACOS_1) {
-            httpProviders.add(provider);
-        }
+        providers.put(provider, kind);
         ask(
                 kind,
                 "provide %s %s %s %d %s"
                         .formatted(provider.ip, servers(kind, provider.ip), provider.ip, provider.port, lane));
+    }
+
+    void stop(Provider provider) {
+        close(Objects.requireNonNull(providers.get(provider)), provider.ip);
+    }
+
+    /** Starts it again at the same address. */
+    void redeploy(Provider provider) {
+        stop(provider);
+        provide(Objects.requireNonNull(providers.get(provider)), provider, MigrationOracle.Values.REGISTERED.lane());
+    }
+
+    void redeployConsumer(ClientKind kind) {
+        close(kind, "moving-" + kind);
+        String id = "redeployed-" + kind;
+        consume(kind, id, servers(kind, id));
     }
 
     void consume(ClientKind kind) {
@@ -78,7 +97,8 @@ final class MigratingClients implements AutoCloseable {
     }
 
     void subscribe(Side side) {
-        consume(ClientKind.NACOS_2, "subscriber-" + side, "serverAddr=" + String.join(",", side.addresses()));
+        side.addresses()
+                .forEach(server -> consume(ClientKind.NACOS_2, subscriber(side, server), "serverAddr=" + server));
     }
 
     void poll(Side side) {
@@ -92,16 +112,11 @@ final class MigratingClients implements AutoCloseable {
     }
 
     void stopObserving(Side side) {
-        consumer("subscriber-" + side).end();
-        ask(ClientKind.NACOS_2, "close subscriber-" + side);
         for (String server : side.addresses()) {
+            close(ClientKind.NACOS_2, subscriber(side, server));
             consumer(server).end();
             Objects.requireNonNull(pollers.remove(server)).close();
         }
-    }
-
-    Set<Provider> httpProvidersAt(Side side) {
-        return side.addresses().contains(virtualIp.firstServer()) ? Set.copyOf(httpProviders) : Set.of();
     }
 
     /** The gRPC clients that can move, and whose discovery connection is at this registry. */
@@ -134,8 +149,7 @@ final class MigratingClients implements AutoCloseable {
         program.onLine(line -> {
             String[] words = line.split(" ", -1);
             if (words[0].equals("list")) {
-                consumer(words[1])
-                        .onList(version == NacosVersion.V1_4_8 ? virtualIp.firstServer() : words[2], words[3]);
+                consumer(words[1]).onList(words[2], words[3]);
             } else if (words[0].equals("config")) {
                 consumer(words[1]).onContent(words[2]);
             }
@@ -143,7 +157,20 @@ final class MigratingClients implements AutoCloseable {
         return program;
     }
 
+    private static String subscriber(Side side, String server) {
+        return "subscriber-" + side + '-' + side.addresses().indexOf(server);
+    }
+
+    private void close(ClientKind kind, String id) {
+        Optional.ofNullable(consumers.get(id)).ifPresent(MigrationOracle.Consumer::end);
+        redirectable.remove(id);
+        ask(kind, "close " + id);
+    }
+
     private String servers(ClientKind kind, String id) {
+        if (!serverAddr.isEmpty()) {
+            return "serverAddr=" + String.join(",", serverAddr);
+        }
         if (kind == ClientKind.NACOS_1) {
             return "serverAddr=" + virtualIp.address();
         }

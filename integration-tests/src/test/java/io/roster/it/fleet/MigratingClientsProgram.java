@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +40,7 @@ final class MigratingClientsProgram {
     private final String servers;
     private final NamingService naming;
     private @Nullable ConfigService configs;
+    private @Nullable Instance registered;
 
     private MigratingClientsProgram(String namespace, String id, String servers) throws NacosException {
         this.namespace = namespace;
@@ -59,6 +59,9 @@ final class MigratingClientsProgram {
                     clients.put(words[1], new MigratingClientsProgram(arguments[0], words[1], words[2]));
                 }
                 System.out.println("done " + clients.get(words[1]).execute(words));
+                if (words[0].equals("close")) {
+                    clients.remove(words[1]);
+                }
             } catch (NacosException failure) {
                 System.out.println("failed " + line + ": " + failure);
             }
@@ -81,10 +84,7 @@ final class MigratingClientsProgram {
         switch (words[0]) {
             case "provide" -> provide(words[3], Integer.parseInt(words[4]), words[5]);
             case "consume" -> consume();
-            case "close" -> {
-                naming.shutDown();
-                Objects.requireNonNull(configs).shutDown();
-            }
+            case "close" -> close();
             default -> {
                 return server();
             }
@@ -98,6 +98,17 @@ final class MigratingClientsProgram {
         own.setPort(port);
         own.addMetadata("lane", lane);
         naming.registerInstance(Provider.SERVICE, own);
+        registered = own;
+    }
+
+    private void close() throws NacosException {
+        if (registered != null) {
+            naming.deregisterInstance(Provider.SERVICE, registered);
+        }
+        naming.shutDown();
+        if (configs != null) {
+            configs.shutDown();
+        }
     }
 
     private void consume() throws NacosException {

@@ -5,13 +5,14 @@ package io.roster.it.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.it.fixture.server.RosterProcess;
-import io.roster.it.fleet.MigrationOracle.Allowance;
 import io.roster.it.fleet.MigrationOracle.Values;
+import io.roster.it.reference.NacosServer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -36,12 +37,12 @@ final class Migration implements AutoCloseable {
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
-    /** Until a Nacos cluster has given a started server its HTTP clients back, it can lose their registrations. */
-    private static final Duration REASSIGNMENT = Duration.ofSeconds(10);
-
     final NacosSide nacos;
     final RosterSide roster;
     final MigratingClients clients;
+
+    /** The options with which commands log in to Nacos. */
+    final String login;
 
     private final MigrationSetup setup;
     private final PrintStream steps;
@@ -50,7 +51,7 @@ final class Migration implements AutoCloseable {
     private final List<String> violations = new ArrayList<>();
 
     /** It changes its metadata after each step. That proves that each list is new, and makes Nacos show an expiry. */
-    private final Provider pulse;
+    private Provider pulse;
 
     /** What an earlier step has waited for in vain. Later steps do not wait for it again. */
     private Set<String> overdue = Set.of();
@@ -73,9 +74,10 @@ final class Migration implements AutoCloseable {
         this.setup = setup;
         this.nacos = nacos;
         this.roster = roster;
+        login = setup.download().isVersion3() ? " --source-user=" + NacosServer.ADMIN : "";
         steps = new PrintStream(folder.resolve("steps.log").toFile(), StandardCharsets.UTF_8);
         lists = new PrintStream(folder.resolve("lists.log").toFile(), StandardCharsets.UTF_8);
-        oracle = new MigrationOracle(nacos.addresses(), lists);
+        oracle = new MigrationOracle(lists);
         pulse = oracle.newProvider("pulse");
         clients = new MigratingClients(folder, oracle, nacos);
         log("Nacos is " + nacos.addresses() + ", and Roster is " + roster.addresses());
@@ -100,15 +102,44 @@ final class Migration implements AutoCloseable {
                 + clients.at(roster).size());
     }
 
+    void startConsumers() {
+        // While instances join, the response to a subscription can replace a newer push of Nacos.
+        step("wait for the providers", () -> clients.poll(nacos));
+        step("start the consumers", () -> {
+            MigratingClients.KINDS.forEach(clients::consume);
+            clients.subscribe(nacos);
+        });
+    }
+
     /** Starts a provider of each kind. */
     List<Provider> provide(String role) throws IOException {
+        return provide(role, MigratingClients.KINDS);
+    }
+
+    List<Provider> provide(String role, List<ClientKind> kinds) throws IOException {
         List<Provider> providers = new ArrayList<>();
-        for (ClientKind kind : MigratingClients.KINDS) {
+        for (ClientKind kind : kinds) {
             Provider provider = oracle.newProvider(role + ' ' + kind);
             clients.provide(kind, provider, Values.REGISTERED.lane());
             providers.add(provider);
         }
         return providers;
+    }
+
+    void stop(List<Provider> providers) {
+        for (Provider provider : providers) {
+            if (provider.state != Provider.State.HIDDEN) {
+                provider.state = Provider.State.LEAVING;
+            }
+            clients.stop(provider);
+        }
+    }
+
+    /** Replaces the consumers that are applications, and the provider that marks each step. */
+    void redeployConsumers() throws IOException {
+        stop(List.of(pulse));
+        pulse = oracle.newProvider("pulse");
+        MigratingClients.KINDS.forEach(clients::redeployConsumer);
     }
 
     void setEnabled(Side side, List<Provider> providers, boolean isEnabled) {
@@ -139,16 +170,29 @@ final class Migration implements AutoCloseable {
         }
     }
 
-    /** Runs a subcommand of {@code roster migrate}, which must succeed. */
-    void migrate(String arguments) throws InterruptedException {
+    /** Runs a subcommand of {@code roster migrate}, which must succeed, and returns its output. */
+    String migrate(String arguments) throws InterruptedException {
+        return migrate(arguments, 0);
+    }
+
+    String migrate(String arguments, int expectedCode) throws InterruptedException {
         log("$ roster migrate " + arguments);
         try (RosterProcess command = roster.command("migrate " + arguments)) {
             int code = command.exitCode();
             command.output().forEach(line -> steps.println("    " + line));
-            if (code != 0) {
+            if (code != expectedCode) {
                 oracle.oracle.report("migrate " + arguments + " exited with " + code);
             }
+            return String.join("\n", command.output());
         }
+    }
+
+    /** Waits until the status names a step. */
+    void expectNextStep(String words) {
+        waitFor(() -> roster.migration().path("nextStep").asText().contains(words));
+        JsonNode status = roster.migration();
+        attempt(() ->
+                assertThat(status.path("nextStep").asText()).as("%s", status).contains(words));
     }
 
     void expectAgreement() throws InterruptedException {
@@ -174,23 +218,25 @@ final class Migration implements AutoCloseable {
         });
     }
 
+    void restartRoster() {
+        restart(roster);
+    }
+
+    /** Nacos loses instances and overrides by itself then, so Roster only has to agree with it afterwards. */
+    void restartNacos() {
+        oracle.requireOnlyAgreement(true);
+        restart(nacos);
+        oracle.requireOnlyAgreement(setup.size() > 1);
+    }
+
     /** Restarts the servers one by one. Meanwhile, the other registry gets content that this one lacks. */
-    void restart(Side side) {
-        if (side.equals(nacos) && !setup.restartsNacos()) {
-            return;
-        }
+    private void restart(Side side) {
         boolean canMove = phase == Phase.BOTH_ADDRESSES || phase == Phase.CUT_OVER || phase == Phase.ROLLED_BACK;
         for (int i = 0; i < side.addresses().size(); i++) {
             int server = i;
             step("restart " + side + ' ' + server, () -> {
-                if (side.equals(nacos)) {
-                    oracle.allow(Allowance.NACOS_FORGETS_INSTANCES);
-                }
-                if (side.equals(nacos) && side.addresses().size() > 1) {
-                    oracle.allow(Allowance.NACOS_MISSES_HEARTBEATS, clients.httpProvidersAt(nacos));
-                }
                 if (canMove) {
-                    oracle.allow(Allowance.VALUES_FOLLOW_A_MOVE);
+                    oracle.allowLateValues();
                 }
                 side.stop(server);
                 log("stopped");
@@ -201,19 +247,22 @@ final class Migration implements AutoCloseable {
                     attempt(() -> other(side).publish(++content));
                 }
                 side.start(server);
-                if (side.equals(nacos) && side.addresses().size() > 1) {
-                    Uninterruptibles.sleepUninterruptibly(REASSIGNMENT);
-                }
                 log("started");
             });
         }
+    }
+
+    /** Points the address of all clients at Roster, without announcing it. */
+    void switchAddress() throws IOException {
+        oracle.allowLateValues();
+        clients.virtualIp.pointAt(roster.addresses());
     }
 
     /** Waits until the last window has ended, and Nacos has deleted each override that is about to expire then. */
     void outlastExpiry() {
         step("outlast the expiry of overrides", () -> {
             Instant end = Comparators.max(Instant.now(), windowEnd)
-                    .plus(NacosSide.EXPIRY)
+                    .plus(setup.expiry())
                     .plus(NacosSide.CLEANER_INTERVAL)
                     .plusSeconds(2);
             Uninterruptibles.sleepUninterruptibly(Duration.between(Instant.now(), end));
@@ -248,8 +297,8 @@ final class Migration implements AutoCloseable {
         // After a restart, a Nacos cluster would list the old metadata of a gRPC client too.
         clients.provide(setup.size() == 1 ? ClientKind.NACOS_2 : ClientKind.NACOS_1, pulse, "step-" + content);
         attempt(() -> writable().get((int) (content % writable().size())).publish(content));
-        waitFor(() -> overdue.containsAll(oracle.pending(content)));
-        Set<String> pending = oracle.pending(content);
+        waitFor(() -> overdue.containsAll(oracle.pending(pulse, content)));
+        Set<String> pending = oracle.pending(pulse, content);
         Sets.difference(pending, overdue).forEach(oracle.oracle::report);
         overdue = pending;
     }

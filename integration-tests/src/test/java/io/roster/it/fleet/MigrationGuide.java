@@ -13,7 +13,6 @@ final class MigrationGuide {
     private final Migration run;
     private final NacosSide nacos;
     private final RosterSide roster;
-    private final String login;
 
     // These get their values while their clients are on Nacos, and keep them to the end.
     private final List<Provider> disabled;
@@ -32,10 +31,8 @@ final class MigrationGuide {
     private final List<Provider> weightedLate;
     private final List<Provider> overriddenLate;
 
-    /** @param login the options with which commands log in to Nacos */
-    MigrationGuide(Migration run, String login) throws IOException {
+    MigrationGuide(Migration run) throws IOException {
         this.run = run;
-        this.login = login;
         nacos = run.nacos;
         roster = run.roster;
         run.provide("plain");
@@ -63,12 +60,7 @@ final class MigrationGuide {
     }
 
     private void useNacos() {
-        // While instances join, the response to a subscription can replace a newer push of Nacos.
-        run.step("wait for the providers", () -> run.clients.poll(nacos));
-        run.step("start the consumers", () -> {
-            MigratingClients.KINDS.forEach(run.clients::consume);
-            run.clients.subscribe(nacos);
-        });
+        run.startConsumers();
         run.step("override in Nacos", () -> {
             run.setEnabled(nacos, disabled, false);
             run.override(nacos, weighted, 5, "gray");
@@ -79,28 +71,28 @@ final class MigrationGuide {
     private void copy() {
         run.enter(Phase.READ_ONLY);
         run.step("check, start, and disable in Nacos", () -> {
-            run.migrate("check nacos://" + String.join(",", nacos.addresses()) + " --read-only" + login);
+            run.migrate("check nacos://" + String.join(",", nacos.addresses()) + " --read-only" + run.login);
             run.migrate("start --read-only --history");
             run.expectAgreement();
             run.clients.poll(roster);
             run.clients.subscribe(roster);
             run.setEnabled(nacos, disabledEarly, false);
         });
-        run.restart(nacos);
-        run.restart(roster);
+        restartStandaloneNacos();
+        run.restartRoster();
     }
 
     private void enableWrites() {
         run.enter(Phase.TWO_WAY);
         run.step("enable writes, and drain and override in Roster", () -> {
             run.expectAgreement();
-            run.migrate("enable-writes" + login);
+            run.migrate("enable-writes" + run.login);
             run.drain(drained);
             run.drain(drainedEarly);
             run.override(roster, overridden, 3, "blue");
         });
-        run.restart(roster);
-        run.restart(nacos);
+        run.restartRoster();
+        restartStandaloneNacos();
     }
 
     private void giveBothAddresses() {
@@ -110,8 +102,8 @@ final class MigrationGuide {
                     .toList());
             run.provide("newcomer");
         });
-        run.restart(nacos);
-        run.restart(roster);
+        restartStandaloneNacos();
+        run.restartRoster();
         run.outlastExpiry();
     }
 
@@ -130,8 +122,8 @@ final class MigrationGuide {
             run.override(roster, overriddenLate, 2, "red");
         });
         run.outlastExpiry();
-        run.restart(roster);
-        run.restart(nacos);
+        run.restartRoster();
+        restartStandaloneNacos();
     }
 
     /** The gRPC clients stay on Nacos during the whole window, which must not make their overrides expire. */
@@ -146,8 +138,8 @@ final class MigrationGuide {
             run.override(nacos, overriddenLate, 4, "white");
         });
         run.outlastExpiry();
-        run.restart(nacos);
-        run.restart(roster);
+        restartStandaloneNacos();
+        run.restartRoster();
     }
 
     private void finish() {
@@ -155,16 +147,24 @@ final class MigrationGuide {
         run.redirectGrpcClients(roster);
         run.switchHttpClients(roster);
         run.outlastExpiry();
+        if (nacos.addresses().size() > 1) {
+            run.restartNacos();
+        }
         run.enter(Phase.ONLY_ROSTER);
         run.step("stop Nacos and finish", () -> {
             run.clients.stopObserving(nacos);
             run.expectAgreement();
-            for (int server = 0; server < nacos.addresses().size(); server++) {
-                nacos.stop(server);
-            }
+            nacos.stopAll();
             run.migrate("finish");
             run.provide("latecomer");
         });
-        run.restart(roster);
+        run.restartRoster();
+    }
+
+    /** A cluster loses overrides by itself for minutes after a restart, so it is restarted only in the last phase. */
+    private void restartStandaloneNacos() {
+        if (nacos.addresses().size() == 1) {
+            run.restartNacos();
+        }
     }
 }

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Adds to the {@link Oracle} what a migration needs: weights and metadata that change, and the {@link Allowance}s. Thread:
+ * Adds to the {@link Oracle} what a migration needs: weights and metadata that change. Thread:
  * any; guarded by this object's monitor.
  */
 final class MigrationOracle {
@@ -39,7 +39,6 @@ final class MigrationOracle {
 
     final Oracle oracle = new Oracle();
 
-    private final List<String> nacosServers;
     private final PrintStream log;
     private final List<Consumer> consumers = new ArrayList<>();
     private final Map<Provider, Values> wanted = new LinkedHashMap<>();
@@ -47,22 +46,8 @@ final class MigrationOracle {
     /** Values that were replaced since the last {@link #settle}. */
     private final SetMultimap<Provider, Values> former = HashMultimap.create();
 
-    private final SetMultimap<Allowance, Provider> allowances = HashMultimap.create();
-
-    /** All exceptions to the rules. Each ends with the restart that causes it, and each use is logged. */
-    enum Allowance {
-        /** Nacos keeps ephemeral instances only in memory, so its own lists lack them until they are registered again. */
-        NACOS_FORGETS_INSTANCES,
-
-        /**
-         * A server of a Nacos cluster that takes over an HTTP client does not know its last heartbeat. It marks the instance
-         * as unhealthy until the next one, and Roster copies that.
-         */
-        NACOS_MISSES_HEARTBEATS,
-
-        /** After an unannounced move, an instance may have its registered values for a moment. A hidden one stays hidden. */
-        VALUES_FOLLOW_A_MOVE
-    }
+    private boolean allowsLateValues;
+    private boolean requiresOnlyAgreement;
 
     /** The weight of an instance, and the value of its metadata key {@code lane}. */
     record Values(double weight, String lane) {
@@ -102,17 +87,19 @@ final class MigrationOracle {
                         + Multisets.difference(next, entries));
                 entries = next;
                 list.clear();
-                Set<String> unhealthy = new HashSet<>();
                 for (String entry : next) {
                     String[] parts = entry.split("[*]", -1);
                     if (Boolean.parseBoolean(parts[3])) {
                         list.put(parts[0], new Values(Double.parseDouble(parts[1]), parts[2]));
-                    } else {
-                        unhealthy.add(parts[0]);
                     }
                 }
                 list.values().removeIf(values -> values.weight() == 0);
-                judge(nacosServers.contains(server), unhealthy);
+                if (requiresOnlyAgreement) {
+                    withoutOverride.clear();
+                } else {
+                    wanted.keySet().forEach(this::judgeValues);
+                    view.onList(Maps.toMap(list.keySet(), ip -> Oracle.NO_WEIGHT));
+                }
             }
         }
 
@@ -128,21 +115,6 @@ final class MigrationOracle {
             }
         }
 
-        private void judge(boolean isFromNacos, Set<String> unhealthy) {
-            Set<String> ips = new HashSet<>(list.keySet());
-            for (Provider provider : wanted.keySet()) {
-                boolean isMissing = provider.state == Provider.State.LISTED && !ips.contains(provider.ip);
-                if (isMissing
-                        && ((isFromNacos && uses(Allowance.NACOS_FORGETS_INSTANCES, provider))
-                                || (unhealthy.contains(provider.ip)
-                                        && uses(Allowance.NACOS_MISSES_HEARTBEATS, provider)))) {
-                    ips.add(provider.ip);
-                }
-                judgeValues(provider);
-            }
-            view.onList(Maps.toMap(ips, ip -> Oracle.NO_WEIGHT));
-        }
-
         private void judgeValues(Provider provider) {
             Set<Values> right = new HashSet<>(former.get(provider));
             right.add(Objects.requireNonNull(wanted.get(provider)));
@@ -156,18 +128,12 @@ final class MigrationOracle {
                     oracle.report(view + " lacked the override of " + provider + " for " + gap);
                 }
             } else if (wrong.stream().allMatch(each -> each.isMadeOf(Sets.union(right, Set.of(Values.REGISTERED))))
-                    && uses(Allowance.VALUES_FOLLOW_A_MOVE, provider)) {
+                    && allowsLateValues) {
+                log("lacks the override of " + provider);
                 withoutOverride.putIfAbsent(provider, Stopwatch.createStarted());
             } else {
                 oracle.report(view + " has " + provider + " with " + wrong + " instead of " + wanted.get(provider));
             }
-        }
-
-        private boolean uses(Allowance allowance, Provider provider) {
-            if (allowances.containsEntry(allowance, provider)) {
-                log("allowed: " + allowance + " for " + provider);
-            }
-            return allowances.containsEntry(allowance, provider);
         }
 
         private void log(String text) {
@@ -175,8 +141,7 @@ final class MigrationOracle {
         }
     }
 
-    MigrationOracle(List<String> nacosServers, PrintStream log) {
-        this.nacosServers = nacosServers;
+    MigrationOracle(PrintStream log) {
         this.log = log;
     }
 
@@ -200,21 +165,30 @@ final class MigrationOracle {
         }
     }
 
-    synchronized void allow(Allowance allowance) {
-        allow(allowance, wanted.keySet());
+    /**
+     * After an unannounced move, an instance may have its registered values for a moment. A hidden one stays hidden.
+     * This ends with {@link #settle}.
+     */
+    synchronized void allowLateValues() {
+        allowsLateValues = true;
     }
 
-    synchronized void allow(Allowance allowance, Set<Provider> providers) {
-        allowances.putAll(allowance, providers);
+    /** While this is on, any list is accepted, but all consumers must have the same one at the end of a step. */
+    synchronized void requireOnlyAgreement(boolean isOn) {
+        requiresOnlyAgreement = isOn;
     }
 
-    /** What is not right yet, without any allowance. */
-    synchronized Set<String> pending(long content) {
+    /** What is not right yet. The pulse shows that a list is new. */
+    synchronized Set<String> pending(Provider pulse, long content) {
         Set<String> pending = new TreeSet<>();
         for (Consumer consumer : consumers) {
             wanted.forEach((provider, values) -> {
                 Set<Values> seen = consumer.list.get(provider.ip);
-                if (!seen.equals(isLive(provider) ? Set.of(values) : Set.of())) {
+                Set<Values> right = isLive(provider) ? Set.of(values) : Set.of();
+                if (requiresOnlyAgreement && !provider.equals(pulse)) {
+                    right = consumers.get(0).list.get(provider.ip);
+                }
+                if (!seen.equals(right)) {
                     pending.add(consumer.view + " still has " + provider + " as " + seen);
                 }
             });
@@ -223,11 +197,11 @@ final class MigrationOracle {
         return pending;
     }
 
-    /** All consumers have all changes, and the allowances end. */
+    /** All consumers have all changes. */
     synchronized void settle() {
         oracle.settle();
         former.clear();
-        allowances.clear();
+        allowsLateValues = false;
     }
 
     private static boolean isLive(Provider provider) {

@@ -3,7 +3,6 @@
 package io.roster.it.fleet;
 
 import com.google.common.net.HostAndPort;
-import io.roster.it.reference.NacosDownload;
 import io.roster.it.reference.NacosServer;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
@@ -16,23 +15,22 @@ import java.util.Map;
 /** Real Nacos servers with their default security. Used by one thread. */
 final class NacosSide implements Side {
 
-    /** Nacos deletes an override so long after a deregistration of its address. The default is a minute. */
-    static final Duration EXPIRY = Duration.ofSeconds(15);
-
     /** How often Nacos looks for expired overrides, by default. */
     static final Duration CLEANER_INTERVAL = Duration.ofSeconds(5);
 
     private final List<NacosServer> servers = new ArrayList<>();
 
     /** Starts nothing yet. */
-    NacosSide(NacosDownload download, Path folder, MigrationSetup setup, List<String> database) throws IOException {
+    NacosSide(Path folder, MigrationSetup setup, List<String> database) throws IOException {
         List<String> options = new ArrayList<>(database);
         options.add("-Dnacos.standalone=" + (setup.size() == 1));
         options.add("-Dnacos.core.member.lookup.type=file");
-        options.add("-Dnacos.naming.clean.expired-metadata.expired-time="
-                + (setup.expiresOverrides() ? EXPIRY : Duration.ofDays(1)).toMillis());
+        if (!setup.expiry().equals(MigrationSetup.DEFAULT_EXPIRY)) {
+            options.add("-Dnacos.naming.clean.expired-metadata.expired-time="
+                    + setup.expiry().toMillis());
+        }
         for (int i = 0; i < setup.size(); i++) {
-            servers.add(new NacosServer(download, folder.resolve("nacos-" + i), "127.0.0." + (9 + i), options));
+            servers.add(new NacosServer(setup.download(), folder.resolve("nacos-" + i), "127.0.0." + (9 + i), options));
         }
     }
 
@@ -43,6 +41,14 @@ final class NacosSide implements Side {
         }
         servers.forEach(NacosSide::awaitReady);
         servers.get(0).prepare();
+    }
+
+    /** Stops all servers gracefully, at the same time. */
+    void stopAll() throws Exception {
+        servers.forEach(NacosServer::requestStop);
+        for (NacosServer server : servers) {
+            server.stop();
+        }
     }
 
     @Override

@@ -124,9 +124,14 @@ public final class NacosServer implements AutoCloseable {
                                 line.contains((isVersion3 ? "Server API" : "Nacos") + " started successfully")));
     }
 
-    /** Stops it as its shutdown script does. */
-    public void stop() throws IOException, InterruptedException {
+    /** Sends the signal of its shutdown script. */
+    public void requestStop() {
         process().stop();
+    }
+
+    /** Stops it gracefully, and waits for its end. */
+    public void stop() throws IOException, InterruptedException {
+        requestStop();
         assertThat(process().awaitEnd(Timeouts.PROCESS))
                 .as("the end of %s", process)
                 .isTrue();

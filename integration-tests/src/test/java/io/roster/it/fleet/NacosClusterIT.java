@@ -1,0 +1,174 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.it.fleet.Migration.Phase;
+import io.roster.it.reference.NacosDownload;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Leaves a Nacos cluster of three on MySQL, with its default settings, for a Roster cluster. Each server of both has
+ * consumers. The logs stay in {@code target/migration-guide}.
+ */
+@Tag("migration")
+@Tag("pre-release")
+@Isolated("as FleetIT")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@EnabledIfSystemProperty(
+        named = "roster.nacos",
+        matches = ".+",
+        disabledReason = "no Nacos server is given (expected: -Droster.nacos=DIR,...)")
+class NacosClusterIT {
+    /** Which server is responsible for a replica depends on its address, so each role needs several. */
+    private static final List<ClientKind> SEVERAL = Collections.nCopies(4, ClientKind.NACOS_2);
+
+    @ParameterizedTest
+    @MethodSource("io.roster.it.reference.NacosDownload#given")
+    void switchOneAddress(NacosDownload download) throws Throwable {
+        clusterOf(download).run("switch", run -> {
+            String address = run.clients.virtualIp.address();
+            run.clients.configure(List.of(address));
+            run.provide("plain", SEVERAL);
+            List<Provider> disabled = run.provide("disabled");
+            useNacos(run, disabled, run.provide("weighted"));
+
+            run.enter(Phase.READ_ONLY);
+            // Once Nacos has stopped, the last address leads the migration to Roster itself.
+            start(run, String.join(",", run.nacos.addresses()) + ',' + address, " --read-only");
+            run.restartRoster();
+
+            run.enter(Phase.ONLY_ROSTER);
+            run.step("switch the address, and stop Nacos", () -> {
+                run.expectNextStep("point the source's address at Roster");
+                run.clients.stopObserving(run.nacos);
+                run.switchAddress();
+                run.expectNextStep("stop the source now");
+                run.nacos.stopAll();
+            });
+            finish(run, disabled);
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.roster.it.reference.NacosDownload#given")
+    void redeployOnce(NacosDownload download) throws Throwable {
+        clusterOf(download).run("redeploy", run -> {
+            run.clients.configure(run.nacos.addresses());
+            List<Provider> old = run.provide("old");
+            List<Provider> disabled = run.provide("disabled");
+            useNacos(run, disabled, old);
+
+            run.enter(Phase.TWO_WAY);
+            start(run, String.join(",", run.nacos.addresses()), "");
+            run.expectNextStep("redeploy each application");
+            run.clients.configure(run.roster.addresses());
+            run.provide("new", SEVERAL);
+            List<Provider> scripted = run.provide("scripted");
+            run.step("redeploy the providers", () -> disabled.forEach(run.clients::redeploy));
+            run.step("disable replicas in Nacos", () -> run.setEnabled(run.nacos, scripted, false));
+            run.restartRoster();
+            run.outlastExpiry();
+            run.step("enable them, and stop the old providers", () -> {
+                run.setEnabled(run.nacos, scripted, true);
+                run.stop(old);
+            });
+            stopNacos(run);
+            finish(run, disabled);
+        });
+    }
+
+    /** A closed connection starts the expiry of an override, also if its client only reconnects to Nacos. */
+    @ParameterizedTest
+    @MethodSource("io.roster.it.reference.NacosDownload#given")
+    void overridesOutlastARedirect(NacosDownload download) throws Throwable {
+        clusterOf(download).run("redirect", run -> {
+            List<Provider> switching = run.provide("switching", SEVERAL);
+            run.clients.configure(run.nacos.addresses());
+            List<Provider> staying = run.provide("staying", SEVERAL);
+            List<Provider> weighted = run.provide("weighted", SEVERAL);
+            List<Provider> disabled =
+                    Stream.concat(switching.stream(), staying.stream()).toList();
+            useNacos(run, disabled, weighted);
+
+            run.enter(Phase.TWO_WAY);
+            start(run, String.join(",", run.nacos.addresses()), "");
+            run.step(
+                    "add Roster's address",
+                    () -> run.clients.addressServer.set(
+                            Stream.concat(run.nacos.addresses().stream(), run.roster.addresses().stream())
+                                    .toList()));
+            run.step("redirect", () -> {
+                run.expectAgreement();
+                String output = run.migrate("clients --all", 1);
+                assertThat(output).contains(staying.size() + weighted.size() + " did not switch");
+                assertThat(run.clients.at(run.roster)).hasSameSizeAs(switching);
+                weighted.forEach(each -> assertThat(output)
+                        .as("a replica is no client")
+                        .doesNotContain(each.ip + ':' + each.port + "#true"));
+            });
+            run.outlastExpiry();
+
+            run.clients.configure(run.roster.addresses());
+            run.step("redeploy the rest", () -> {
+                staying.forEach(run.clients::redeploy);
+                run.stop(weighted);
+            });
+            stopNacos(run);
+            finish(run, disabled);
+        });
+    }
+
+    private static MigrationSetup clusterOf(NacosDownload download) {
+        return new MigrationSetup(download, 3, MigrationSetup.DEFAULT_EXPIRY);
+    }
+
+    private static void useNacos(Migration run, List<Provider> disabled, List<Provider> weighted) {
+        run.startConsumers();
+        run.step("override in Nacos", () -> {
+            run.setEnabled(run.nacos, disabled, false);
+            run.override(run.nacos, weighted, 5, "gray");
+        });
+    }
+
+    private static void start(Migration run, String servers, String options) {
+        run.step("check and start", () -> {
+            assertThat(run.migrate("check nacos://" + servers + options + run.login))
+                    .contains("3 servers")
+                    .doesNotContain("servers of the source");
+            run.migrate("start" + options);
+            run.expectAgreement();
+            run.clients.poll(run.roster);
+            run.clients.subscribe(run.roster);
+        });
+    }
+
+    private static void stopNacos(Migration run) {
+        run.step("redeploy the consumers", run::redeployConsumers);
+        run.enter(Phase.ONLY_ROSTER);
+        run.step("stop Nacos", () -> {
+            run.clients.stopObserving(run.nacos);
+            run.expectNextStep("stop the source if nothing else uses it");
+            run.nacos.stopAll();
+        });
+    }
+
+    private static void finish(Migration run, List<Provider> disabled) {
+        run.step("finish", () -> {
+            run.expectNextStep("if you have stopped the source permanently");
+            String output = run.migrate("finish");
+            disabled.forEach(each -> assertThat(output).contains(each.ip + ':' + each.port + " gets no traffic"));
+            run.provide("latecomer");
+        });
+    }
+}
