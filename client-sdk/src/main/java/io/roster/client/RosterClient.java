@@ -296,12 +296,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private Call<Void> deregister(ServiceName service, Instance instance) {
         Call<Void> call = registrations.deregister(whole(service), instance);
         subscriptions.excuseCallingListener(() -> Set.of(whole(service)), call.answer());
-        loop.execute(() -> connector.hurry(call.answer(), () -> {
-            // The client repeats only the deregistration of an ephemeral instance after its call has failed.
-            if (instance.ephemeral()) {
-                calls.failIfOffline(call);
-            }
-        }));
+        loop.execute(() -> connector.hurry(call.answer(), () -> {}));
         return call;
     }
 

@@ -114,15 +114,19 @@ final class ClosingTest {
     }
 
     @Test
-    void anOfflineClientThatReachesNoServerFailsToDeregisterAtOnceAndBacksOffAgain() {
+    void theDeregistrationOfAnOfflineClientHasItsWholeTimeout() {
         network.answer(client.registerInstanceAsync("orders", "10.0.0.7", 1));
         network.stop("a:1");
         network.advance(60_000);
-        network.tried.clear();
 
-        assertThat(network.failureOf(stop(false), TestNetwork.TIMEOUT_MS))
-                .hasMessageContaining("no server can be reached");
-        assertThat(network.tried).hasSizeBetween(3, 10);
+        CompletableFuture<Void> done = stop(false);
+        network.advance(TestNetwork.TIMEOUT_MS - 1);
+        assertThat(done).isNotDone();
+        assertThat(network.failureOf(done, 1).code()).isEqualTo(RosterException.Code.TIMEOUT);
+
+        network.tried.clear();
+        network.advance(5_000);
+        assertThat(network.tried).as("the client backs off again").hasSizeLessThan(5);
     }
 
     @ParameterizedTest

@@ -36,6 +36,9 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
     /** Whatever the timeout of the client is: a supervisor may kill an application that takes long to stop. */
     private static final long MAX_STOP_WAIT_S = 5;
 
+    /** An offline client tries all servers again for a deregistration, and gives one that is silent a second. */
+    private static final long RECONNECT_WAIT_S = 2;
+
     /** Is called around the first registration after a start, and around the stop that follows it. */
     interface Observer {
 
@@ -177,8 +180,9 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
         }
         observer.beforeStop();
         try {
-            // The client reconnects for this request. It fails early if it is offline and reaches no server.
-            reconcile().get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
+            CompletableFuture<Void> removal = reconcile();
+            awaitConnection(removal);
+            removal.get(MAX_STOP_WAIT_S, TimeUnit.SECONDS);
             // Callers get the new list within milliseconds, but may have chosen this instance just before.
             Thread.sleep(properties.stopDelay().toMillis());
         } catch (ExecutionException | TimeoutException failure) {
@@ -272,5 +276,19 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
             lastRequest = client.deregisterInstanceAsync(registered.service(), registered.instance());
         }
         return lastRequest;
+    }
+
+    /** Gives up early if the client has been without a server for long, and still reaches none. */
+    private void awaitConnection(CompletableFuture<Void> removal)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            if (client.isOffline()) {
+                removal.get(RECONNECT_WAIT_S, TimeUnit.SECONDS);
+            }
+        } catch (TimeoutException late) {
+            if (client.isOffline()) {
+                throw late;
+            }
+        }
     }
 }

@@ -119,15 +119,6 @@ public final class Calls {
         isDenied = true;
     }
 
-    /** Fails a call before its timeout if the client has already had no server for that long. */
-    public void failIfOffline(Call<?> call) {
-        if (isOffline) {
-            call.fail(new RosterException(
-                    RosterException.Code.TIMEOUT,
-                    call.operation() + ": no server can be reached; " + connectionState.get()));
-        }
-    }
-
     private void cancelOfflineTimer() {
         if (offlineTimer != null) {
             offlineTimer.cancel();
