@@ -22,7 +22,7 @@ export default {
   EUREKA_COMMA: 'Eureka 客户端不会获得它，因为它们会在逗号处拆分其服务名称',
   EUREKA_SPELLING: 'Eureka 客户端不会获得它，因为它们不区分大小写，而有权写入其服务的某个用户无权写入 {0}',
   STAYS_REGISTERED: '在被注销之前它一直保持注册',
-  LAST_HEARTBEAT: '最近一次心跳在 {0} 毫秒前；没有心跳时，{1} 毫秒后变为不健康，{2} 毫秒后被移除',
+  LAST_HEARTBEAT: '最近一次心跳在 {0} 毫秒前；没有心跳时，{1} 毫秒后变为不健康（端口仍可连接时除外），{2} 毫秒后被移除',
   EUREKA_CLIENT: '一个 Eureka 客户端以 ID {0} 和状态 {1} 注册了它（状态覆盖：{2}）',
   CLIENT_IS_LOST: '其客户端未能按时重新连接',
   CLIENT_MAY_RETURN: '其客户端的连接已关闭；它在宽限期内保持注册，以便应用重新注册',

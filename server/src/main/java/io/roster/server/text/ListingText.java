@@ -25,7 +25,7 @@ public enum ListingText implements Template {
             "Eureka clients do not get it, because they ignore case, and a user who may write its service may not write {0}"),
     STAYS_REGISTERED("it stays registered until it is deregistered"),
     LAST_HEARTBEAT(
-            "its last heartbeat arrived {0} ms ago; without heartbeats it becomes unhealthy after {1} ms and is removed after {2} ms"),
+            "its last heartbeat arrived {0} ms ago; without heartbeats it becomes unhealthy after {1} ms unless its port is open, and is removed after {2} ms"),
     EUREKA_CLIENT("a Eureka client registered it with the ID {0} and the status {1} (status override: {2})"),
     CLIENT_IS_LOST("its client has not returned in time"),
     CLIENT_MAY_RETURN(
