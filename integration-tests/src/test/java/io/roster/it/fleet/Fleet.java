@@ -123,6 +123,20 @@ final class Fleet {
         oracle.settle();
     }
 
+    /** On a busy disk, a member needs up to 30 s to save the registrations of the others. */
+    void awaitSaved() {
+        List<String> ips = Stream.concat(guests.stream(), leavers.stream())
+                .flatMap(each -> Stream.ofNullable(each.provider()))
+                .map(provider -> provider.ip)
+                .toList();
+        for (int member : Members.ALL) {
+            expect(
+                    "the saved state of member " + member,
+                    Timeouts.EVENT,
+                    () -> assertThat(ips).allMatch(members.savedRegistrations(member)::contains));
+        }
+    }
+
     /** Starts a consumer of each kind, which tries this member first. */
     void startConsumers(int member) throws Exception {
         for (ClientKind kind : ClientKind.values()) {

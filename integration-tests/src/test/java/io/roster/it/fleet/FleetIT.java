@@ -124,6 +124,7 @@ class FleetIT {
     void killAll() throws Exception {
         Fleet fleet = fleet();
         fleet.begin(0);
+        fleet.awaitSaved();
         for (int member : Members.ALL) {
             fleet.members.kill(member);
         }

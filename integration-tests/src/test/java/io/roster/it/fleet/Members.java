@@ -12,6 +12,7 @@ import io.roster.it.fixture.server.ServerProgram;
 import io.roster.it.reference.Api;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -154,6 +155,13 @@ final class Members {
     void awaitLists(int member) {
         Wait.until("the lists of member " + member, () -> api(member).serves("/eureka/apps"));
         running.add(member);
+    }
+
+    /** The bytes of the files with a running member's own registrations and those of the others. */
+    String savedRegistrations(int member) throws IOException {
+        Path data = process(member).data().resolve("data");
+        return Files.readString(data.resolve("registry.snapshot"), StandardCharsets.ISO_8859_1)
+                + Files.readString(data.resolve("registry.others"), StandardCharsets.ISO_8859_1);
     }
 
     Path disk(int member) {
