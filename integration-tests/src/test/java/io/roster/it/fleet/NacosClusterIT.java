@@ -49,12 +49,13 @@ class NacosClusterIT {
             run.restartRoster();
 
             run.enter(Phase.ONLY_ROSTER);
-            run.step("switch the address, and stop Nacos", () -> {
-                run.expectNextStep("point the source's address at Roster");
+            run.step("kill Nacos, and switch the address", () -> {
+                run.expectNextStep("kill all servers of the source");
                 run.clients.stopObserving(run.nacos);
+                run.nacos.close();
+                run.expectNextStep("until all instances have registered");
+                assertThat(run.migrate("finish", 1)).contains("have not registered with Roster");
                 run.switchAddress();
-                run.expectNextStep("stop the source now");
-                run.nacos.stopAll();
             });
             finish(run, disabled);
         });

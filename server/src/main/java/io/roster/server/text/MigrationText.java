@@ -133,11 +133,11 @@ public enum MigrationText implements Template {
     NEXT_WAIT("keep both registries running, and repeat roster migrate status"),
     NEXT_ENABLE_WRITES("roster migrate enable-writes (back up the source first, and do not give clients"
             + " Roster's address yet)"),
-    NEXT_SWITCH_ADDRESS("point the source's address at Roster, stop all its servers at once, and run roster "
-            + "migrate finish. To redeploy the applications instead, back up the source and run "
-            + "roster migrate enable-writes"),
+    NEXT_SWITCH_ADDRESS("either kill all servers of the source at once, point the applications' shared "
+            + "address at Roster, and run roster migrate finish; or, to redeploy the applications, "
+            + "back up the source and run roster migrate enable-writes"),
     NEXT_SWITCH_SOME("back up the source, and run roster migrate enable-writes. If no other namespace is "
-            + "in use, you can instead point its address at Roster, stop all its servers at once, "
+            + "in use, you can instead kill all its servers at once, point its address at Roster, "
             + "and run roster migrate finish"),
     NEXT_COMPLETE_SWITCH("if you have switched the address, stop the source now and run roster migrate finish."
             + " Otherwise run roster migrate enable-writes, so that its consumers get Roster's "
@@ -155,9 +155,9 @@ public enum MigrationText implements Template {
     NEXT_REMOVE_SOURCE("stop the source if nothing else uses it, or make sure that the migrated clients "
             + "cannot reach it. Then run roster migrate finish"),
     NEXT_FINISH("if you have stopped the source permanently, run roster migrate finish"),
-    NEXT_AWAIT_INSTANCES("if you have pointed the source's address at Roster, stop the source, and repeat "
-            + "roster migrate status until all instances have registered. Otherwise make the source"
-            + " reachable again"),
+    NEXT_AWAIT_INSTANCES("to complete a switch, keep the source stopped, point its address at Roster, and "
+            + "repeat roster migrate status until all instances have registered. Otherwise make the"
+            + " source reachable again"),
     NEXT_RESTORE_SOURCE("make the source reachable again, because clients or data may still depend on it"),
     NEXT_COMPLETE_ROLLBACK("complete the rollback with roster migrate back, and with roster migrate clients"
             + " --expect 2 for clients that cannot be redirected. To cut over again instead, run"

@@ -122,7 +122,7 @@ class AddressSwitchTest extends Sites {
     private static void copy(Site here, String source) {
         here.roster("migrate", "check", source, "--read-only");
         here.roster("migrate", "start", "--read-only");
-        eventually(() -> assertThat(here.status().getNextStep()).contains("point the source's address at Roster"));
+        eventually(() -> assertThat(here.status().getNextStep()).contains("kill all servers of the source"));
     }
 
     private static void assertRejected(Site here, String reason) {

@@ -41,7 +41,7 @@ class MoveFinishTest extends Sites {
         assertThat(here.roster("migrate", "check", Api.NACOS_2.at(there.port()), "--read-only"))
                 .contains("Next: roster migrate start --read-only (do not give clients");
         here.roster("migrate", "start", "--read-only");
-        awaitNext(here, "point the source's address at Roster");
+        awaitNext(here, "either kill all servers of the source");
         here.roster("migrate", "enable-writes");
         awaitNext(here, "redeploy each application");
         assertThat(here.roster("status")).containsPattern("Migration +two-way with .*the registries are equal");
