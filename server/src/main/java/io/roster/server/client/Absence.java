@@ -3,6 +3,7 @@
 package io.roster.server.client;
 
 import io.roster.server.client.EvictionRule.Cause;
+import io.roster.server.client.EvictionRule.Ports;
 import io.roster.server.client.EvictionRule.Reason;
 import io.roster.server.client.EvictionRule.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class Absence {
     private volatile @Nullable Verdict verdict;
     private volatile long runningMs;
     private volatile boolean isOverdue;
+    private volatile Ports ports = Ports.UNKNOWN;
 
     /** Creates an absence that has begun at a time on the server's monotonic clock. */
     public Absence(Cause cause, long sinceMs) {
@@ -48,7 +50,13 @@ public final class Absence {
         return isOverdue;
     }
 
-    public void update(Verdict latest, long keptRunningMs) {
+    /** The result of the probes on which the latest decision was based. */
+    public Ports ports() {
+        return ports;
+    }
+
+    public void update(Verdict latest, Ports probed, long keptRunningMs) {
+        ports = probed;
         verdict = latest;
         if (latest.reason() == Reason.MINORITY) {
             isOverdue = true;

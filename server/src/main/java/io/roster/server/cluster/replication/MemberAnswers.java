@@ -42,7 +42,7 @@ public record MemberAnswers(EventLoop loop, Supplier<Stream<Link>> links, HeldCo
         return newest(
                 () -> copies(request.getMember(), nodeName)
                         .filter(copy -> !copy.head().getSecondHand())
-                        .map(MemberCopy::withoutHeld),
+                        .map(MemberCopy::forRestart),
                 slow);
     }
 

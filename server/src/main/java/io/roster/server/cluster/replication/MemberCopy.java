@@ -5,6 +5,9 @@ package io.roster.server.cluster.replication;
 import com.google.common.collect.Lists;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.ServiceClaims;
+import io.roster.server.client.Absence;
+import io.roster.server.client.EvictionRule.Ports;
+import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
@@ -13,6 +16,7 @@ import io.roster.server.storage.format.StoredMapper;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,8 +26,10 @@ import java.util.stream.Stream;
  * @param head names the member and the age of the copy
  * @param runs the runs of the member whose clients may live
  * @param held its ended runs of which self-preservation holds registrations back
+ * @param isIncluded selects among the clients of these runs
  */
-public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<RemoteClients> held) {
+public record MemberCopy(
+        FormerClaims head, List<RemoteClients> runs, List<RemoteClients> held, Predicate<RemoteClient> isIncluded) {
 
     /** Clients have found another server by then, or have ended. */
     private static final long MAX_SAVED_AGE_MS = 120_000;
@@ -33,9 +39,19 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
 
     private static final int CLAIMS_PER_MESSAGE = 500;
 
-    /** A member that starts must not restore clients that have ended. */
-    MemberCopy withoutHeld() {
-        return new MemberCopy(head, runs, List.of());
+    MemberCopy(FormerClaims head, List<RemoteClients> runs, List<RemoteClients> held) {
+        this(head, runs, held, client -> true);
+    }
+
+    /**
+     * A member that starts must not restore clients that have ended. Nor does it get those whose ports have closed: this
+     * server may evict them before the member connects, and they would then be listed again.
+     */
+    MemberCopy forRestart() {
+        return new MemberCopy(head, runs, List.of(), client -> {
+            Absence absence = client.absence();
+            return absence == null || absence.ports() != Ports.REFUSE;
+        });
     }
 
     /** Changes with each registration. */
@@ -47,6 +63,7 @@ public record MemberCopy(FormerClaims head, List<RemoteClients> runs, List<Remot
     Iterator<FormerClaims> messages() {
         Map<ServiceName, List<Registration>> claims = all().flatMap(run -> run.all().stream())
                 .filter(client -> !client.isClosed() || held.contains(client.home()))
+                .filter(isIncluded)
                 .flatMap(client -> client.registrations().stream())
                 .map(Registration.class::cast)
                 .collect(Collectors.groupingBy(Registration::service));

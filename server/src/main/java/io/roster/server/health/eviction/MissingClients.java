@@ -314,7 +314,7 @@ public final class MissingClients {
             outages.warn(verdict.keepMs(), nowMs);
         }
         long windowMs = registry.limits().selfPreservation().windowMs();
-        each.absence.update(verdict, ports == Ports.ACCEPT ? windowMs - Math.max(0, each.prolongedMs) : 0);
+        each.absence.update(verdict, ports, ports == Ports.ACCEPT ? windowMs - Math.max(0, each.prolongedMs) : 0);
         carryOut(each, verdict);
     }
 

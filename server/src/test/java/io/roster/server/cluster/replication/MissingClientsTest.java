@@ -4,6 +4,10 @@ package io.roster.server.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
+import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.proto.cluster.v1.FormerClaimsRequest;
+import io.roster.proto.cluster.v1.ServiceClaims;
 import io.roster.server.client.EvictionRule.Kind;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.fixture.StreamClient;
@@ -101,6 +105,30 @@ class MissingClientsTest {
         cluster.pass(1_000);
         assertThat(cluster.node(0).list("s")).containsExactly(B);
         assertListedAfter(6_000, B);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRestartingMemberDoesNotRestoreAClientThatIsAboutToBeEvicted(Kind kind) {
+        register(kind, A, B);
+        cluster.kill(0);
+        crash(A);
+        assertListedAfter(3_000, A, B);
+
+        String member = cluster.node(1).clients().elsewhere().lost().get(0).member();
+        var restored = cluster.membership(1)
+                .links()
+                .answers()
+                .formerClaims(FormerClaimsRequest.newBuilder().setMember(member).build(), Runnable::run);
+        cluster.runUntil(restored::isDone);
+        assertThat(Streams.stream(restored.join()))
+                .flatMap(FormerClaims::getServicesList)
+                .flatMap(ServiceClaims::getClaimsList)
+                .map(claim -> claim.getIp() + ':' + claim.getPort())
+                .containsExactly(B);
+        cluster.start(0);
+        cluster.pass(3_000);
+        assertThat(cluster.node(1).list("s")).containsExactly(B);
     }
 
     @Test
