@@ -77,6 +77,7 @@ class NacosClusterIT {
             run.provide("new", SEVERAL);
             List<Provider> scripted = run.provide("scripted");
             run.step("redeploy the providers", () -> disabled.forEach(run.clients::redeploy));
+            run.step("compare", run::expectAgreement);
             run.step("disable replicas in Nacos", () -> run.setEnabled(run.nacos, scripted, false));
             run.restartRoster();
             run.outlastExpiry();

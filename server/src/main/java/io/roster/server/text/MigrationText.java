@@ -94,6 +94,8 @@ public enum MigrationText implements Template {
             + "nacos.core.api.compatibility.client.enabled=true, or migrate with --read-only"),
     MAY_BE_SWITCHING(
             "{0} has left the source, but stays listed for now because its client may be " + "switching to Roster"),
+    NOT_REACHED_SINCE_START("it has not reached the source since its own start. Anything that was changed there"
+            + " while all Roster servers were down is missing"),
     NOT_REGISTERED_YET("{0} has not registered with Roster"),
     DISABLED_BY_COPY("{0} gets no traffic because of a value copied from the source. If it should, run "
             + "roster override with --remove"),
@@ -142,8 +144,8 @@ public enum MigrationText implements Template {
     NEXT_COMPLETE_SWITCH("if you have switched the address, stop the source now and run roster migrate finish."
             + " Otherwise run roster migrate enable-writes, so that its consumers get Roster's "
             + "instances"),
-    NEXT_RESOLVE_OR_ENABLE_WRITES("resolve the differences before any client switches. To send Roster's changes to the "
-            + "source, back it up and run roster migrate enable-writes"),
+    NEXT_RESOLVE_OR_ENABLE_WRITES("resolve the differences, and repeat roster migrate status. To send Roster's changes "
+            + "to the source, back it up and run roster migrate enable-writes"),
     NEXT_RESOLVE_DIFFERENCES("resolve the differences, and keep both registries running"),
     NEXT_REDEPLOY("redeploy each application with only Roster's address, and then repeat roster migrate" + " status"),
     NEXT_CUT_OVER("add Roster's address to the gRPC clients, and then run roster migrate clients" + " --all"),
@@ -152,8 +154,9 @@ public enum MigrationText implements Template {
     NEXT_CHECK_CLIENTS("redeploy each application with only Roster's address, and check yourself that none "
             + "uses the source. Then stop the source and run roster migrate finish, or keep it and "
             + "add --force"),
-    NEXT_REMOVE_SOURCE("stop the source if nothing else uses it, or make sure that the migrated clients "
-            + "cannot reach it. Then run roster migrate finish"),
+    NEXT_REMOVE_SOURCE("stop the source if nothing else uses it (consumers that poll over HTTP, such as Java"
+            + " 1.x, are not counted), or make sure that the migrated clients cannot reach it. Then"
+            + " run roster migrate finish"),
     NEXT_FINISH("if you have stopped the source permanently, run roster migrate finish"),
     NEXT_AWAIT_INSTANCES("to complete a switch, keep the source stopped, point its address at Roster, and "
             + "repeat roster migrate status until all instances have registered. Otherwise make the"

@@ -53,8 +53,11 @@ public final class FinishChecker {
     }
 
     private static boolean isSettled(MoveStatus status) {
+        // The source lists an instance for another moment after its client has left.
+        boolean hasOnlyInstances = status.getClientsThere() > 0 && status.getRemainingClientsCount() == 0;
         return status.getSourceStopped()
-                || (status.getProblem().isEmpty()
+                || (!hasOnlyInstances
+                        && status.getProblem().isEmpty()
                         && status.getClientsThereUnknown().isEmpty()
                         && (status.hasEqualMs() || status.getDifferencesCount() > 0));
     }

@@ -192,6 +192,14 @@ public final class StatusReader {
                             && running != null
                             && running.connection().isUnreachable())
                     .addAllNotes(plan.getCheck().getFindingsList());
+            if (status.getSourceStopped()
+                    && running != null
+                    && running.connection().connectedMs() == 0) {
+                status.addNotes(Findings.of(
+                        MoveFinding.Kind.KIND_NOTE,
+                        MigrationText.OWN_SERVER.of(),
+                        MigrationText.NOT_REACHED_SINCE_START.of()));
+            }
             long awaited = members.all().stream()
                     .filter(each -> each.state() != MemberView.State.ENDED && !each.countsAsLost())
                     .count();
@@ -235,7 +243,12 @@ public final class StatusReader {
         int instances = status.getNamespacesList().stream()
                 .mapToInt(MovedNamespace::getInstancesThere)
                 .sum();
-        status.setClientsThere(count.unknown().isEmpty() ? count.clients() : Math.max(count.clients(), instances));
+        // An HTTP client is taken for a replica while Roster still has its lease. A reserve includes persistent
+        // instances.
+        boolean isCounted = count.unknown().isEmpty()
+                && (count.clients() > 0
+                        || runner.get().shared().plan().getOptions().getReserve());
+        status.setClientsThere(isCounted ? count.clients() : Math.max(count.clients(), instances));
         status.addAllRemainingClients(count.named());
         Sentences.set(count.unknown(), status::setClientsThereUnknown, status::setCodedClientsThereUnknown);
     }

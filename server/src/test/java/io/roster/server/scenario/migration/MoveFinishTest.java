@@ -65,7 +65,7 @@ class MoveFinishTest extends Sites {
         here.close();
 
         assertThat(site("here").roster("migrate", "finish"))
-                .contains("Next: keep the source stopped")
+                .contains("Next: keep the source stopped", "has not reached the source since its own start")
                 .doesNotContain("warning");
     }
 
@@ -80,6 +80,22 @@ class MoveFinishTest extends Sites {
         members.forEach(Site::close);
 
         assertThat(cluster(ports, Map.of()).get(1).roster("migrate", "finish")).contains("finished");
+    }
+
+    @Test
+    void anHttpClientThatIsBackInTheSourceBlocksTheFinishWhileRosterStillHasItsLease() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        here.register("orders", 1);
+        here.mirror(Api.NACOS_2.at(there.port()));
+        there.awaitPorts("orders", 1);
+
+        there.register("orders", 1);
+        eventually(() ->
+                assertThat(here.status().getNamespaces(0).getInstancesThere()).isOne());
+
+        assertThat(here.status().getSourceCanStop()).isFalse();
+        assertThatThrownBy(() -> here.roster("migrate", "finish")).hasMessageContaining("both registries have clients");
     }
 
     @Test
