@@ -31,7 +31,7 @@ await see('deleted here while read-only');
 await confirm('Keep value', 'Keep value');
 await see('without a difference');
 await see('1 / 2');
-await see('Next: run roster migrate clients --expect');
+await see('Next: redeploy each application');
 await see('its protocol or library does not support redirects');
 assert.equal(await read('orders.yaml'), 'limit: 9');
 await checkAccessibility('a mirror');
