@@ -88,6 +88,7 @@ export default {
   NOT_REACHED_SINCE_START: '它启动后从未连接到源注册中心。在所有 Roster 服务器停机期间对源注册中心所做的修改均未复制',
   NOT_REGISTERED_YET: '{0} 尚未注册到 Roster',
   DISABLED_BY_COPY: '{0} 因从源注册中心复制的值而没有流量。如需恢复，请运行 roster override 并加上 --remove',
+  CHANGED_BY_COPY: '{0} 保留了它在源注册中心的权重或元数据。若要使用它注册的值，请运行 roster override 并加上 --remove',
   MIGRATION_READ_ONLY: '迁移处于只读阶段。请先运行 roster migrate enable-writes',
   MIRROR_STARTING: '迁移正在启动',
   MIRROR_CONNECTING: '正在连接源注册中心',

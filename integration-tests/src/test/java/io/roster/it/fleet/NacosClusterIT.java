@@ -56,6 +56,8 @@ class NacosClusterIT {
                 run.expectNextStep("until all instances have registered");
                 assertThat(run.migrate("finish", 1)).contains("have not registered with Roster");
                 run.switchAddress();
+                // The guide pauses deployments until then: a changed registration would keep its former values.
+                run.expectNextStep("if you have stopped the source permanently");
             });
             finish(run, disabled);
         });

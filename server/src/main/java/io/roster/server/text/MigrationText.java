@@ -99,6 +99,8 @@ public enum MigrationText implements Template {
     NOT_REGISTERED_YET("{0} has not registered with Roster"),
     DISABLED_BY_COPY("{0} gets no traffic because of a value copied from the source. If it should, run "
             + "roster override with --remove"),
+    CHANGED_BY_COPY("{0} keeps the weight or metadata that it had in the source. To use its registered values,"
+            + " run roster override with --remove"),
     MIGRATION_READ_ONLY("the migration is read-only. Run roster migrate enable-writes first"),
     MIRROR_STARTING("the migration is starting"),
     MIRROR_CONNECTING("the migration is connecting to the source"),

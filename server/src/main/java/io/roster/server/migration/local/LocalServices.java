@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.local;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.math.IntMath;
 import io.roster.server.core.command.CommandExecutor;
@@ -28,10 +29,9 @@ import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.storage.raft.DurableDrains;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,18 +89,15 @@ public final class LocalServices {
         return checks.probeForeign(key);
     }
 
-    /** The instances that get no traffic because of a value that a migration has copied, sorted. */
-    public List<DurableDrains.Entry> disabledByCopies() {
-        return drains.entries(service -> true).stream()
-                .filter(each -> {
-                    AttributedOverride stored = override(each.service(), each.key());
-                    Set<String> copied = stored.origins().copied();
-                    return (copied.contains(OverrideFields.ENABLED)
-                                    && Objects.equals(stored.values().enabled(), false))
-                            || (copied.contains(OverrideFields.WEIGHT)
-                                    && Objects.equals(stored.values().weight(), 0.0));
-                })
-                .toList();
+    /** The values of overrides that a migration has copied, as {@link OverrideFields}. The instances are sorted. */
+    public Map<DurableDrains.Entry, Map<String, String>> copiedValues() {
+        Map<DurableDrains.Entry, Map<String, String>> all = new LinkedHashMap<>();
+        for (DurableDrains.Entry each : drains.entries(service -> true)) {
+            AttributedOverride stored = override(each.service(), each.key());
+            all.put(each, Maps.filterKeys(stored.fields(), stored.origins().copied()::contains));
+        }
+        all.values().removeIf(Map::isEmpty);
+        return all;
     }
 
     /** The override that is stored under a key. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
-import com.google.common.collect.Lists;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MovePlanOrBuilder;
@@ -16,6 +15,7 @@ import io.roster.proto.v1.RemainingClient;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.OverrideFields;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.operator.SelectedClients.Selected;
@@ -31,6 +31,7 @@ import io.roster.server.text.CommonText;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
@@ -109,10 +110,7 @@ public final class StatusReader {
                         .addAllRemainingClients(status.getSending().getRunning() ? List.of() : named(clients.here()));
             }
         } else if (status.getState() == State.STATE_FINISHED) {
-            addNotes(
-                    status,
-                    Lists.transform(localServices.disabledByCopies(), each -> new Place(each.service(), each.key())),
-                    MigrationText.DISABLED_BY_COPY);
+            addCopiedValues(status);
         }
         Synchronizer running = runner.get().synchronizer();
         return NextStep.addTo(
@@ -140,6 +138,19 @@ public final class StatusReader {
                                 status.getClientsHereUnknown(),
                                 status.getUsageUnknown())
                         .allMatch(String::isEmpty);
+    }
+
+    /** Nacos does not reveal which values are overrides, so some may come from an earlier registration instead. */
+    private void addCopiedValues(MoveStatus.Builder status) {
+        List<Place> disabled = new ArrayList<>();
+        List<Place> changed = new ArrayList<>();
+        localServices.copiedValues().forEach((entry, values) -> {
+            boolean getsNoTraffic =
+                    OverrideFields.isDisabled(values) || "0.0".equals(values.get(OverrideFields.WEIGHT));
+            (getsNoTraffic ? disabled : changed).add(new Place(entry.service(), entry.key()));
+        });
+        addNotes(status, disabled, MigrationText.DISABLED_BY_COPY);
+        addNotes(status, changed, MigrationText.CHANGED_BY_COPY);
     }
 
     private static void addNotes(MoveStatus.Builder status, List<Place> instances, MigrationText text) {

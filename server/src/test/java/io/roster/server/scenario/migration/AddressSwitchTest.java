@@ -52,15 +52,15 @@ class AddressSwitchTest extends Sites {
 
         here.register("orders", 2);
         assertThat(here.roster("migrate", "finish"))
-                .contains("127.0.0.9:2 gets no traffic")
-                .doesNotContain("127.0.0.9:1");
+                .contains("127.0.0.9:2 gets no traffic", "127.0.0.9:1 keeps the weight")
+                .doesNotContain("127.0.0.9:3");
         assertThat(here.list("orders"))
                 .singleElement()
                 .satisfies(each -> assertThat(each.getWeight()).isEqualTo(5));
 
         here.roster("override", "orders", "127.0.0.9:2", "--remove");
         here.awaitPorts("orders", 1, 2);
-        assertThat(here.status().getNotesList()).isEmpty();
+        assertThat(here.status().getNotesList()).hasSize(1);
     }
 
     @Test
