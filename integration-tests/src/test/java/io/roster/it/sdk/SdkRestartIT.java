@@ -74,7 +74,10 @@ class SdkRestartIT {
                     .servers("127.0.0.1:" + proxy.port())
                     .gracePeriod(Duration.ofMinutes(1))
                     .build()) {
-                provider.registerInstance("orders", IP, 1);
+                // A cold JVM may need longer than the timeout, which is short so that the client goes offline soon.
+                var unused = provider.registerInstanceAsync("orders", IP, 1);
+                await().atMost(Timeouts.EVENT)
+                        .until(() -> !consumer.getAllInstances("orders").isEmpty());
                 proxy.flow(Link.Flow.SWALLOW, Link.Flow.SWALLOW);
                 proxy.cut(CloseMode.RESET);
                 await().atMost(Timeouts.EVENT).until(provider::isOffline);
