@@ -337,7 +337,7 @@ public final class SourceChecker {
                 servers.refresh();
             }
             uneven.values().removeIf(List::isEmpty);
-            Threads.sleep(uneven.isEmpty() ? 0 : SourceReplicas.SPREAD_MS, "comparing the servers of the source");
+            Threads.sleep(uneven.isEmpty() ? 0 : SourceReplicas.SPREAD_MS, "comparing");
             uneven.forEach((service, first) -> ServerComparison.differences(servers, service).stream()
                     .filter(first::contains)
                     .forEach(text -> add(Kind.KIND_DIFFERENCE, CommonText.SERVICE.of(service), text)));
