@@ -36,7 +36,7 @@ final class OwnInstance implements SmartLifecycle, ApplicationListener<Availabil
     /** Whatever the timeout of the client is: a supervisor may kill an application that takes long to stop. */
     private static final long MAX_STOP_WAIT_S = 5;
 
-    /** An offline client tries all servers again for a deregistration, and gives one that is silent a second. */
+    /** The time for an offline client to reconnect. It waits 1 s for each server that does not respond. */
     private static final long RECONNECT_WAIT_S = 2;
 
     /** Is called around the first registration after a start, and around the stop that follows it. */

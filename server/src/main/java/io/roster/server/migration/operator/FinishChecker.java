@@ -90,7 +90,9 @@ public final class FinishChecker {
             throw RegistryException.precondition(
                     MigrationText.CLIENTS_ON_BOTH_SIDES.of(status.getClientsThere(), status.getClientsHere()));
         }
-        StatusReader.checkEqual(status, status.getSourceCanStop());
+        if (!status.getSourceCanStop()) {
+            StatusReader.checkEqual(status, /* isForced= */ false);
+        }
         if (synchronizer == null || source == null) {
             throw RegistryException.precondition(MigrationText.SOURCE_UNREACHABLE.of());
         }

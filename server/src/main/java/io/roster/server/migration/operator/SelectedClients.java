@@ -126,7 +126,7 @@ public final class SelectedClients {
         Set<String> own =
                 addresses(each -> !MigrationMarks.isCopy(each)).collect(Collectors.toCollection(HashSet::new));
         Supplier<Set<String>> disabled = Suppliers.memoize(this::disabledAddresses);
-        // The client of a bridge is among the connections.
+        // The source lists a bridge like an HTTP client, but its real client is already counted as a connection.
         Set<String> bridged = listed.stream().anyMatch(each -> each.address() == null) ? bridgedAddresses() : Set.of();
         own.addAll(bridged);
         providers.removeAll(bridged);
@@ -184,7 +184,10 @@ public final class SelectedClients {
         return ClientSelection.of(runner.get().shared().plan());
     }
 
-    /** Without those of a window during a rollback, in which real HTTP clients take the place of their replicas. */
+    /**
+     * The addresses with a current or recent bridge. Those of {@code --expect} during a rollback are left out, because
+     * real HTTP clients then replace their replicas.
+     */
     private Set<String> bridgedAddresses() {
         SharedPlan shared = runner.get().shared();
         MovePlan plan = shared.plan();

@@ -118,12 +118,12 @@ public final class StatusReader {
     }
 
     /** Whether Roster had all data of the source when it last reached it. */
-    boolean hadAllData() {
+    private boolean hadAllData() {
         SharedPlan shared = runner.get().shared();
         return shared.isRunning(shared.plan().getId()) && shared.hadAllData();
     }
 
-    /** Whether a running source is compared, and known to have no clients. */
+    /** Whether a running source has been compared, and is known to have no clients. */
     private static boolean isUnused(MoveStatusOrBuilder status) {
         // In a read-only migration, the source lacks the instances that have switched.
         boolean isCompared = status.hasEqualMs()
@@ -254,8 +254,8 @@ public final class StatusReader {
         int instances = status.getNamespacesList().stream()
                 .mapToInt(MovedNamespace::getInstancesThere)
                 .sum();
-        // An HTTP client is taken for a replica while Roster still has its lease. A reserve includes persistent
-        // instances.
+        // The count misses an HTTP client while Roster still has its lease, so a count of 0 is not trusted either.
+        // With --reserve it is, because the instances then include persistent ones, which have no client.
         boolean isCounted = count.unknown().isEmpty()
                 && (count.clients() > 0
                         || runner.get().shared().plan().getOptions().getReserve());

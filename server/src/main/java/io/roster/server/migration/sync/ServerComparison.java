@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * one of them.
  */
 public final class ServerComparison extends SyncItem {
-    /** A change that is still spreading must be seen to arrive before it counts as a difference. */
+    /** A new difference is read again at this interval, so that a replication delay does not fail the status. */
     private static final long SPREADING_MS = 500;
 
     private final ServiceName service;
