@@ -40,7 +40,11 @@ final class NextStep {
 
     /** @param last the status on which the decision to finish was based */
     static MoveStatus afterFinish(MoveStatus last, MoveStatus finished) {
-        MoveStatus.Builder status = finished.toBuilder().addAllNotes(last.getNotesList());
+        MoveStatus.Builder status = finished.toBuilder();
+        // The finish has removed the replicas that were kept for a switch.
+        last.getNotesList().stream()
+                .filter(each -> !each.getCodedText().getCode().equals(MigrationText.MAY_BE_SWITCHING.name()))
+                .forEach(status::addNotes);
         boolean isCounted = last.getClientsThereUnknown().isEmpty()
                 && last.getClientsHereUnknown().isEmpty();
         MigrationText step = MigrationText.NEXT_KEEP_APART;

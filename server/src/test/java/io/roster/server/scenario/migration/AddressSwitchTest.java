@@ -89,6 +89,21 @@ class AddressSwitchTest extends Sites {
     }
 
     @Test
+    void theFinishDoesNotSayThatARemovedReplicaStaysListed() throws IOException {
+        int port = opened(new ServerSocket(0, 100, InetAddresses.forString("127.0.0.9")))
+                .getLocalPort();
+        Site there = site("there");
+        Site here = site("here");
+        there.register("orders", port);
+        copy(here, Api.NACOS_2.at(there.port()));
+        there.deregister("orders", port, true);
+        eventually(() -> assertThat(here.roster("migrate", "status")).contains("stays listed"));
+
+        assertThat(here.roster("migrate", "finish", "--force")).doesNotContain("stays listed");
+        here.awaitPorts("orders");
+    }
+
+    @Test
     void aConfigurationThatDifferedBlocksTheFinishOfACluster() throws IOException {
         Site there = site("there");
         Site here = cluster(List.of(Ports.free(), Ports.free()), Map.of()).get(0);
