@@ -75,13 +75,14 @@ class DurableRolloutsTest {
     @TempDir
     private Path folder;
 
+    private final List<ContentStore> stores = new ArrayList<>();
     private DurableState state;
     private long nowMs = 1_000;
 
     @BeforeEach
     void create() {
         state = new DurableState(
-                DurableStore.contentsIn(folder),
+                opened(DurableStore.contentsIn(folder)),
                 new Budget("config memory", 1 << 20, 1, "delete some"),
                 new Zones(NetworkMap.EMPTY));
         state.apply(new NamespaceCommand.Put(
@@ -93,6 +94,8 @@ class DurableRolloutsTest {
     void aSnapshotHasTheSameState() throws IOException {
         state.snapshot().writeTo(folder.resolve("snapshot"));
         assertThatItIsEqual(load("snapshot"));
+        // An open store writes its files later, perhaps while the directory is being deleted.
+        stores.forEach(ContentStore::close);
     }
 
     @Test
@@ -369,8 +372,13 @@ class DurableRolloutsTest {
         assertThat(entry(DB).history()).singleElement().matches(ConfigVersion::isRemoval);
     }
 
+    private ContentStore opened(ContentStore store) {
+        stores.add(store);
+        return store;
+    }
+
     private DurableState load(String file) throws IOException {
-        DurableState loaded = new DurableState(new ContentStore(folder.resolve(file + "-contents")));
+        DurableState loaded = new DurableState(opened(new ContentStore(folder.resolve(file + "-contents"))));
         loaded.load(folder.resolve(file));
         return loaded;
     }
