@@ -113,7 +113,10 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 logMembers::onRefused,
                 base.access()::auditJoin);
         this.saved = new SavedCopies(
-                config.tokenKey().directory(), () -> membership.view().copies(), base.workers());
+                config.tokenKey().directory(),
+                node.registry(),
+                () -> membership.view().copies(),
+                base.workers());
 
         EventLoop loop = base.loops().all().get(0);
         LogProgress progress = new LogProgress(loop, base::logView);

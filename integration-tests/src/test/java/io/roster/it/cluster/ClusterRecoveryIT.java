@@ -14,9 +14,8 @@ import io.roster.it.fixture.cluster.ClusterProcesses;
 import io.roster.it.fixture.cluster.MemberCalls;
 import io.roster.it.fixture.nacos.NacosProgram;
 import io.roster.it.fixture.nacos.NacosVersion;
+import io.roster.it.fixture.server.RosterProcess;
 import io.roster.proto.v1.AckLevel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -185,10 +184,8 @@ class ClusterRecoveryIT {
             Path data = cluster.server(i).directory().resolve("roster-data/member-" + cluster.clusterPort(i));
             await().atMost(Timeouts.PROCESS)
                     .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(Files.readString(
-                                            data.resolve("registry.snapshot"), StandardCharsets.ISO_8859_1)
-                                    + Files.readString(data.resolve("registry.others"), StandardCharsets.ISO_8859_1))
-                            .contains(ALL));
+                    .untilAsserted(() ->
+                            assertThat(RosterProcess.savedRegistrations(data)).contains(ALL));
         }
     }
 }

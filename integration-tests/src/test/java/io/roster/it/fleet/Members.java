@@ -12,7 +12,6 @@ import io.roster.it.fixture.server.ServerProgram;
 import io.roster.it.reference.Api;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -159,9 +158,7 @@ final class Members {
 
     /** The bytes of the files with a running member's own registrations and those of the others. */
     String savedRegistrations(int member) throws IOException {
-        Path data = process(member).data().resolve("data");
-        return Files.readString(data.resolve("registry.snapshot"), StandardCharsets.ISO_8859_1)
-                + Files.readString(data.resolve("registry.others"), StandardCharsets.ISO_8859_1);
+        return RosterProcess.savedRegistrations(process(member).data().resolve("data"));
     }
 
     Path disk(int member) {

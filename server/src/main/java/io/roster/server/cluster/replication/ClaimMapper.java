@@ -87,10 +87,7 @@ public final class ClaimMapper {
             ServiceClaims message,
             @Nullable Instance[] examples,
             List<ClientIdentity> clients) {
-        InstanceKey key = new InstanceKey(
-                stored.getIp(),
-                stored.getPort(),
-                stored.getCluster().isEmpty() ? InstanceKey.DEFAULT_CLUSTER : stored.getCluster());
+        InstanceKey key = key(stored);
         double weight = stored.hasWeight() ? stored.getWeight() : 1;
         boolean isEnabled = !stored.getDisabled();
         boolean isHealthy = !stored.getUnhealthy();
@@ -119,6 +116,13 @@ public final class ClaimMapper {
                 stored.hasInTrafficSinceMs()
                         ? new TrafficRecord(stored.getInTrafficSinceMs(), stored.getFormerIpsList())
                         : null);
+    }
+
+    static InstanceKey key(ReplicatedClaim stored) {
+        return new InstanceKey(
+                stored.getIp(),
+                stored.getPort(),
+                stored.getCluster().isEmpty() ? InstanceKey.DEFAULT_CLUSTER : stored.getCluster());
     }
 
     private static int checked(String what, int index, int size) {

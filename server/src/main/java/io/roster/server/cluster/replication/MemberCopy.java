@@ -15,7 +15,6 @@ import io.roster.server.core.state.Registration;
 import io.roster.server.storage.format.StoredMapper;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,25 +53,33 @@ public record MemberCopy(
         });
     }
 
-    /** Changes with each registration. */
-    long digest() {
-        return all().mapToLong(run -> run.digests().sum()).sum() + head.getEpoch();
-    }
-
     /** The head, then the registrations, as messages that are made one by one. Takes too long for an event loop. */
     Iterator<FormerClaims> messages() {
-        Map<ServiceName, List<Registration>> claims = all().flatMap(run -> run.all().stream())
-                .filter(client -> !client.isClosed() || held.contains(client.home()))
-                .filter(isIncluded)
+        return messages(all().flatMap(run -> run.all().stream())
+                .filter(this::includes)
                 .flatMap(client -> client.registrations().stream())
-                .map(Registration.class::cast)
-                .collect(Collectors.groupingBy(Registration::service));
-        Stream<FormerClaims> registrations = claims.entrySet().stream()
-                .flatMap(service -> parts(service.getValue()).stream()
-                        .map(part -> FormerClaims.newBuilder()
-                                .addServices(message(service.getKey(), part))
-                                .build()));
+                .map(Registration.class::cast));
+    }
+
+    /** The head, then those of some registrations that belong to this copy. */
+    Iterator<FormerClaims> messages(List<Registration> claims) {
+        return messages(
+                claims.stream().filter(claim -> claim.client() instanceof RemoteClient client && includes(client)));
+    }
+
+    private Iterator<FormerClaims> messages(Stream<Registration> claims) {
+        Stream<FormerClaims> registrations =
+                claims.collect(Collectors.groupingBy(Registration::service)).entrySet().stream()
+                        .flatMap(service -> parts(service.getValue()).stream()
+                                .map(part -> FormerClaims.newBuilder()
+                                        .addServices(message(service.getKey(), part))
+                                        .build()));
         return Stream.concat(Stream.of(head), registrations).iterator();
+    }
+
+    private boolean includes(RemoteClient client) {
+        return (held.contains(client.home()) || (!client.isClosed() && runs.contains(client.home())))
+                && isIncluded.test(client);
     }
 
     private static List<List<Registration>> parts(List<Registration> claims) {

@@ -50,6 +50,8 @@ final class Batch implements ServiceObserver {
     private final SliceDigests own;
     private final RecentChanges history;
     private final RemovedInstances removed;
+    private final UnsavedInstances unsavedOwn;
+    private final UnsavedInstances unsavedReplicas;
     private List<ServiceState> changed = new ArrayList<>();
     private List<PendingAck<?>> acks = new ArrayList<>();
 
@@ -93,7 +95,11 @@ final class Batch implements ServiceObserver {
             SliceDigests own,
             RemovedInstances removed,
             RecentChanges history,
+            UnsavedInstances unsavedOwn,
+            UnsavedInstances unsavedReplicas,
             Consumer<ServiceState> afterwards) {
+        this.unsavedOwn = unsavedOwn;
+        this.unsavedReplicas = unsavedReplicas;
         this.history = history;
         this.removed = removed;
         this.own = own;
@@ -152,7 +158,18 @@ final class Batch implements ServiceObserver {
     }
 
     @Override
+    public void onClientUpdated(Registration claim) {
+        markUnsaved(claim);
+        countChange();
+    }
+
+    private void markUnsaved(Registration claim) {
+        (claim.isRemote() ? unsavedReplicas : unsavedOwn).add(claim);
+    }
+
+    @Override
     public void onNewest(Registration claim) {
+        markUnsaved(claim);
         CheckListener listener = checkListener;
         if (listener != null && !claim.isRemote()) {
             listener.onRegistered(claim);
@@ -169,6 +186,10 @@ final class Batch implements ServiceObserver {
 
     @Override
     public void onRemoved(Registration claim) {
+        // SavedRemovals handles those of this server's clients.
+        if (claim.isRemote()) {
+            markUnsaved(claim);
+        }
         SliceDigests digests = digestsOf(claim);
         if (digests != null) {
             digests.remove(claim.service().slice(), claim.digest());
@@ -187,7 +208,7 @@ final class Batch implements ServiceObserver {
     /** See {@link Registry#onClientChanged}. */
     void onClientChanged(List<Registration> claims, boolean isSaved) {
         if (isSaved) {
-            countChange();
+            claims.forEach(this::onClientUpdated);
         }
         claims.forEach(this::reportOwn);
         if (changed.isEmpty()) {

@@ -87,6 +87,9 @@ public final class Registration extends ClientRegistration implements ClientActi
     /** Whether the saved state may have it, or one of its client with the same values. */
     boolean isSaved;
 
+    /** Whether it has changed since it was passed to the journal. Only {@link UnsavedInstances} uses it. */
+    boolean awaitsJournal;
+
     /** Written by the loop. */
     private volatile boolean wasReplaced;
 

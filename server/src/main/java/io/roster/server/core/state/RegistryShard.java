@@ -20,8 +20,11 @@ import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -55,6 +58,7 @@ public final class RegistryShard {
     private final ShardState state;
     private final Batch batch;
     private final RegistryCounters counters;
+    private final Map<UnsavedInstances.Kind, UnsavedInstances> unsaved = new EnumMap<>(UnsavedInstances.Kind.class);
     private final SavedRemovals savedRemovals;
     private final CheckFailures failures;
 
@@ -75,7 +79,10 @@ public final class RegistryShard {
             long epoch) {
         this.loop = loop;
         this.counters = counters;
-        this.savedRemovals = new SavedRemovals(loop);
+        for (UnsavedInstances.Kind kind : UnsavedInstances.Kind.values()) {
+            unsaved.put(kind, new UnsavedInstances(this, kind));
+        }
+        this.savedRemovals = new SavedRemovals(loop, unsaved(UnsavedInstances.Kind.ENDED));
         this.failures = new CheckFailures(this, limits.checked());
         this.batch = new Batch(
                 loop,
@@ -86,6 +93,8 @@ public final class RegistryShard {
                 own,
                 removed,
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
+                unsaved(UnsavedInstances.Kind.OWN),
+                unsaved(UnsavedInstances.Kind.REPLICAS),
                 this::dropIfUnused);
         this.state = new ShardState(
                 loop,
@@ -424,12 +433,16 @@ public final class RegistryShard {
     }
 
     /**
-     * Reports each claim that is removed or changed after it was saved in, or restored from, the registry snapshot. The
-     * change is acknowledged when the listener's future has completed.
+     * Reports the instances of the claims that are removed or replaced after they were saved or restored. Such a change is
+     * acknowledged when the journal's future has completed.
      */
-    public void onSavedClaimEnded(Function<Registration, CompletableFuture<?>> listener) {
+    public void onSavedClaimsEnded(Function<List<ChangedInstances>, CompletableFuture<?>> journal) {
         assert loop.inLoop();
-        state.claims.onSavedEnded(claim -> savedRemovals.onRecording(listener.apply(claim)));
+        state.claims.onSavedEnded(claim -> savedRemovals.onEnded(claim, journal));
+    }
+
+    UnsavedInstances unsaved(UnsavedInstances.Kind kind) {
+        return Objects.requireNonNull(unsaved.get(kind));
     }
 
     /** The recent deregistrations that other servers must know. */
@@ -458,7 +471,8 @@ public final class RegistryShard {
                 state.services.all().iterator(),
                 COPY_SLICE,
                 service -> {
-                    ServiceRecord copy = ServiceRecord.of(service);
+                    ServiceRecord copy =
+                            ServiceRecord.of(service.name(), service.instances().newest());
                     if (!copy.claims().isEmpty()
                             || !copy.traffic().isEmpty()
                             || !copy.failing().isEmpty()) {

@@ -214,6 +214,7 @@ final class RemoteClaims {
                 service.setTraffic(former, remote.traffic());
             }
             home.update((RemoteClient) former.client(), remote.client(), loop.nowMs());
+            service.onClientUpdated(former);
             removeReplaced(former);
             return;
         }

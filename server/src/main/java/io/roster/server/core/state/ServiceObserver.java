@@ -30,6 +30,9 @@ interface ServiceObserver {
     /** A registration is the newest one of its instance now, because a newer one was removed. */
     void onNewest(Registration claim);
 
+    /** What is saved about the client of a registration may have changed. */
+    void onClientUpdated(Registration claim);
+
     /** The settings or an override have changed. */
     void onConfigured(ServiceState service);
 

@@ -6,6 +6,7 @@ import io.roster.server.core.command.TrafficRecord;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The ephemeral registrations that this server's clients have in one service at one moment, to be saved. Other threads may read
+ * Ephemeral registrations of one service at one moment, to be saved. Other threads may read
  * only the immutable values of the claims.
  *
  * @param claims the oldest claim of each instance first
@@ -27,12 +28,12 @@ public record ServiceRecord(
         Map<InstanceKey, TrafficRecord> traffic,
         Set<Registration> failing) {
 
-    /** A copy of the claims of this server's clients; takes time in proportion to all claims. */
-    static ServiceRecord of(ServiceState service) {
-        List<Registration> all = new ArrayList<>(service.claimCount());
+    /** Copies the claims of this server's clients on some instances, given the newest claim of each. */
+    static ServiceRecord of(ServiceName name, Collection<Registration> newest) {
+        List<Registration> all = new ArrayList<>(newest.size());
         Map<InstanceKey, TrafficRecord> traffic = new HashMap<>();
         Set<Registration> failing = new HashSet<>();
-        for (Registration head : service.instances().newest()) {
+        for (Registration head : newest) {
             if (head.isFailing() && !head.isRemote()) {
                 failing.add(head);
             }
@@ -51,6 +52,6 @@ public record ServiceRecord(
                 Collections.reverse(all.subList(first, all.size()));
             }
         }
-        return new ServiceRecord(service.name(), all, Map.copyOf(traffic), Set.copyOf(failing));
+        return new ServiceRecord(name, all, Map.copyOf(traffic), Set.copyOf(failing));
     }
 }

@@ -267,6 +267,10 @@ public final class ServiceState {
         }
     }
 
+    void onClientUpdated(Registration claim) {
+        observer.onClientUpdated(claim);
+    }
+
     void setInTrafficSince(Registration claim, long sinceMs) {
         if (claim.inTrafficSinceMs != sinceMs) {
             beforeChange(claim.instance().key());

@@ -4,6 +4,7 @@ package io.roster.server.storage.format;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -61,9 +62,28 @@ public class RecordFile {
 
     /** Replaces the content of the file. A failed write leaves no incomplete file, so it does not fill the disk. */
     public void write(Iterator<Record> records) throws IOException {
-        AtomicFiles.replace(
-                path, path.resolveSibling(path.getFileName() + ".tmp"), draft -> writeDraft(records, draft));
+        write(records, header -> {});
+    }
+
+    /** Receives the header of a complete draft before that replaces the file. If it throws, the file stays. */
+    @FunctionalInterface
+    interface DraftListener {
+        void onComplete(ByteString header) throws IOException;
+    }
+
+    void write(Iterator<Record> records, DraftListener listener) throws IOException {
+        AtomicFiles.replace(path, path.resolveSibling(path.getFileName() + ".tmp"), draft -> {
+            writeDraft(records, draft);
+            listener.onComplete(new RecordFile(draft).header());
+        });
         PrivateFiles.forceDirectoryOf(path);
+    }
+
+    /** The header, whose length and checksum identify the content. */
+    ByteString header() throws IOException {
+        try (InputStream input = Files.newInputStream(path)) {
+            return ByteString.copyFrom(input.readNBytes(HEADER));
+        }
     }
 
     private static void writeDraft(Iterator<Record> records, Path draft) throws IOException {

@@ -321,6 +321,11 @@ public final class DurableCommands {
         return store.isOnDisk() ? Collections.emptyIterator() : store.state().records();
     }
 
+    /** A number that grows whenever {@link #unsaved} may have changed. */
+    public long unsavedChanges() {
+        return store.isOnDisk() ? 0 : store.state().changedIndex();
+    }
+
     /**
      * From now on, ends the overrides whose instances have been gone for long enough.
      *

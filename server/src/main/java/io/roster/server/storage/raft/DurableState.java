@@ -61,6 +61,7 @@ final class DurableState implements DurableData {
     private Accounts accounts = Accounts.NONE;
     private final ConfigState configs;
     private final AppliedRequests requests = new AppliedRequests();
+    private volatile long changedIndex;
     private volatile boolean isUnused = true;
     private volatile StoredMembers members = StoredMembers.getDefaultInstance();
 
@@ -133,6 +134,7 @@ final class DurableState implements DurableData {
         try {
             Effect effect = change.applyTo(this, index);
             requests.add(stored.getRequestKey(), effect.outcome().revision());
+            changedIndex = index;
             return effect;
         } catch (RegistryException refusal) {
             return Effect.refused(refusal);
@@ -236,6 +238,11 @@ final class DurableState implements DurableData {
 
     DurableServices services() {
         return services;
+    }
+
+    /** The index of the latest command that was not rejected. Any thread. */
+    long changedIndex() {
+        return changedIndex;
     }
 
     AppliedRequests requests() {

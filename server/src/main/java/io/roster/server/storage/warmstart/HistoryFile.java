@@ -2,22 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.warmstart;
 
+import io.roster.proto.storage.v1.JournalEntry;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredChange;
 import io.roster.proto.storage.v1.StoredHistory;
 import io.roster.server.client.ClientInfo;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ChangeReason;
 import io.roster.server.core.state.ListChange;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceHistory;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.RecordFile;
+import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -36,11 +40,23 @@ final class HistoryFile {
     private static final long COLLECT_MS = 30_000;
 
     private final RecordFile file;
+    private final SnapshotJournal journal;
     private final Registry registry;
     private long writtenChanges = -1;
 
+    /** For each service, the batch of the newest change that is saved. */
+    private Map<ServiceName, Position> written = Map.of();
+
+    /** Revisions begin again with each run, so the time is needed too. */
+    private record Position(long atMs, long revision) {
+        Position(ListChange change) {
+            this(change.atMs(), change.revision());
+        }
+    }
+
     HistoryFile(Path directory, Registry registry) {
         this.file = new RecordFile(directory.resolve(NAME));
+        this.journal = new SnapshotJournal(directory.resolve(NAME + ".journal"), file);
         this.registry = registry;
     }
 
@@ -52,11 +68,8 @@ final class HistoryFile {
     void restore() {
         try {
             file.check();
-            file.read(saved -> {
-                if (saved.hasHistory()) {
-                    registry.histories().restore(history(saved.getHistory()));
-                }
-            });
+            file.read(this::restore);
+            journal.open().readOldestFirst(entry -> entry.getRecordsList().forEach(this::restore));
         } catch (NoSuchFileException none) {
             // The first start.
         } catch (IOException | IllegalArgumentException unusable) {
@@ -64,7 +77,13 @@ final class HistoryFile {
         }
     }
 
-    /** Replaces the file if the registry has changed. */
+    private void restore(Record saved) {
+        if (saved.hasHistory()) {
+            registry.histories().restore(history(saved.getHistory()));
+        }
+    }
+
+    /** Saves the changes since the previous call. */
     void save() {
         long changes = registry.changes();
         if (changes == writtenChanges) {
@@ -73,22 +92,43 @@ final class HistoryFile {
         try {
             List<ServiceHistory> histories =
                     Threads.await(registry.histories().all(), COLLECT_MS, "collecting the changes");
-            file.write(histories.stream()
-                    .map(history ->
-                            Record.newBuilder().setHistory(stored(history)).build())
-                    .iterator());
+            if (journal.needsCompaction()) {
+                journal.compact(
+                        () -> histories.stream().map(HistoryFile::stored).iterator());
+            } else {
+                journal.append(histories.stream()
+                        .map(this::unsaved)
+                        .filter(history -> !history.changes().isEmpty())
+                        .map(history -> JournalEntry.newBuilder()
+                                .addRecords(stored(history))
+                                .build())
+                        .iterator());
+            }
+            written = new HashMap<>();
+            histories.forEach(history -> written.put(
+                    history.service(), new Position(history.changes().get(0))));
             writtenChanges = changes;
         } catch (IOException failure) {
             log.warn("the recent changes cannot be saved in {}: {}", file.path(), failure.toString());
         }
     }
 
-    private static StoredHistory stored(ServiceHistory history) {
+    private ServiceHistory unsaved(ServiceHistory history) {
+        Position saved = written.get(history.service());
+        return new ServiceHistory(
+                history.service(),
+                history.changes().stream()
+                        .takeWhile(change -> !new Position(change).equals(saved))
+                        .toList(),
+                history.knownSinceMs());
+    }
+
+    private static Record stored(ServiceHistory history) {
         StoredHistory.Builder stored = StoredHistory.newBuilder()
                 .setService(StoredMapper.name(history.service()))
                 .setKnownSinceMs(history.knownSinceMs());
         history.changes().forEach(change -> stored.addChanges(stored(change)));
-        return stored.build();
+        return Record.newBuilder().setHistory(stored).build();
     }
 
     private static StoredChange stored(ListChange change) {

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.warmstart;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
 import io.roster.proto.storage.v1.StoredService;
@@ -19,7 +19,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,19 +45,25 @@ final class RecordWriter {
 
     static Iterator<Record> records(List<ServiceRecord> services) {
         RecordWriter writer = new RecordWriter(services);
-        return Stream.concat(
-                        IntStream.range(0, writer.clients.size()).mapToObj(writer::client),
-                        services.stream()
-                                .flatMap(service -> Streams.concat(
-                                        writer.parts(service), traffic(service), failingPersistent(service))))
-                .iterator();
+        return Iterators.concat(
+                Iterators.transform(writer.clients.iterator(), writer::client),
+                Iterators.concat(Iterators.transform(services.iterator(), writer::service)));
     }
 
-    private Record client(int index) {
-        Client client = clients.get(index);
+    private Iterator<Record> service(ServiceRecord service) {
+        Iterator<Record> claims = parts(service);
+        return service.traffic().isEmpty() && service.failing().isEmpty()
+                ? claims
+                : Iterators.concat(
+                        claims,
+                        traffic(service).iterator(),
+                        failingPersistent(service).iterator());
+    }
+
+    private Record client(Client client) {
         ClientInfo info = client.info();
         StoredClient.Builder stored = StoredClient.newBuilder()
-                .setIndex(index)
+                .setIndex(indices.getOrDefault(client, 0))
                 .setKind(StoredClient.Kind.KIND_IP_PORT)
                 .setClientId(client.id())
                 .setProtocol(info.protocol())
@@ -78,18 +83,19 @@ final class RecordWriter {
         return Record.newBuilder().setClient(stored).build();
     }
 
-    private Stream<Record> parts(ServiceRecord service) {
-        return Lists.partition(service.claims(), CLAIMS_PER_RECORD).stream().map(claims -> {
-            StoredService.Builder stored = StoredMapper.service(service.name());
-            for (Registration claim : claims) {
-                stored.addClaims(StoredMapper.ephemeralClaim(
-                        claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
-                if (service.failing().contains(claim)) {
-                    stored.addFailing(StoredMapper.key(claim.instance().key()));
-                }
-            }
-            return Record.newBuilder().setService(stored).build();
-        });
+    private Iterator<Record> parts(ServiceRecord service) {
+        return Iterators.transform(
+                Lists.partition(service.claims(), CLAIMS_PER_RECORD).iterator(), claims -> {
+                    StoredService.Builder stored = StoredMapper.service(service.name());
+                    for (Registration claim : claims) {
+                        stored.addClaims(StoredMapper.ephemeralClaim(
+                                claim.instance(), indices.getOrDefault(claim.client(), 0), claim.stamp()));
+                        if (service.failing().contains(claim)) {
+                            stored.addFailing(StoredMapper.key(claim.instance().key()));
+                        }
+                    }
+                    return Record.newBuilder().setService(stored).build();
+                });
     }
 
     private static Stream<Record> traffic(ServiceRecord service) {

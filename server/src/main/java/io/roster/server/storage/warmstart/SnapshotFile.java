@@ -4,13 +4,14 @@ package io.roster.server.storage.warmstart;
 
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.format.RecordFile;
+import io.roster.server.storage.format.SnapshotJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * The file {@code registry.snapshot}. While the registry has changes that the file lacks, the empty file
+ * The file {@code registry.snapshot}. While the registry has changes that it and its journal lack, the empty file
  * {@code registry.snapshot.outdated} exists next to it. It remains if the process is killed, so the next start knows that
  * instances may be missing. Used by one thread at a time.
  */
@@ -18,19 +19,32 @@ final class SnapshotFile extends RecordFile {
 
     static final String NAME = "registry.snapshot";
 
+    static final String JOURNAL = "registry.journal";
+
     private final Path outdated;
+    private final SnapshotJournal journal;
 
     SnapshotFile(Path directory) {
         super(directory.resolve(NAME));
         this.outdated = directory.resolve(NAME + ".outdated");
+        this.journal = new SnapshotJournal(directory.resolve(JOURNAL), new RecordFile(path()));
     }
 
-    /** Whether the registry had changes that the file lacks. */
+    SnapshotJournal journal() {
+        return journal;
+    }
+
+    /** Where the {@link RemovalFile} of an earlier release is. */
+    Path removals() {
+        return path().resolveSibling(RemovalFile.NAME);
+    }
+
+    /** Whether the registry had changes that are not saved. */
     boolean isOutdated() {
         return Files.exists(outdated);
     }
 
-    /** Notes whether the registry has changes that the file lacks. */
+    /** Notes whether the registry has changes that are not saved. */
     void setOutdated(boolean isOutdated) throws IOException {
         if (isOutdated) {
             PrivateFiles.write(outdated, new byte[0]);

@@ -8,44 +8,37 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.client.EarlierState;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
+import io.roster.server.core.state.UnsavedInstances;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
+import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Saves the state of the registry to a file for the next start of the server: soon after a change, and when the
- * server stops. The event loops collect the state in slices; a lane encodes and writes it. If the
- * disk fails, only the warm start is lost.
+ * Saves the state of the registry for the next start of the server. Changed instances are appended to a journal twice a
+ * second, and a snapshot is written when the journal has outgrown it. The event loops only collect the state, in slices.
+ * If the disk fails, only the warm start is lost.
  *
- * <p>Thread: any. {@link #restore} must be called before {@link #start}.
+ * <p>Thread: any. {@link #restore} must be called before {@link #start}. The mutable fields are confined to the lane.
  */
 public final class SnapshotStore implements AutoCloseable {
-
     private static final Logger log = Loggers.of(SnapshotStore.class);
 
-    /** The shortest pause between two writes. */
-    private static final long MIN_PAUSE_MS = 500;
-
-    /** The pause is this many times as long as the last write, so a large state takes at most a tenth of the time. */
-    private static final int PAUSE_FACTOR = 10;
-
-    /** The shortest pause after a failed write. */
-    private static final long FAILURE_PAUSE_MS = 5_000;
+    private static final long SAVE_MS = 500;
 
     /** If the loops need longer than this to collect the state, it is collected again after a pause. */
     private static final long COLLECT_MS = 30_000;
@@ -55,31 +48,27 @@ public final class SnapshotStore implements AutoCloseable {
     /** How much of the recent changes may be lost if the process is killed. */
     private static final long HISTORY_EVERY_MS = 300_000;
 
-    private static final String REMEDY =
-            "Clients register again by themselves; with --durable=false, set overrides and service settings again";
-
-    /** The lane plans its own next task, so only a few wait. A dropped one is made up for by the next periodic save. */
-    private static final Purpose WRITES = new Purpose("snapshot", "writes of the state", 1, 1_000);
+    /** Only a few tasks wait. A dropped one is made up for by the next periodic save. */
+    private static final Purpose WRITES = new Purpose("journal", "writes of the journal", 1, 1_000);
 
     private final SnapshotFile file;
-
-    /** Null if it cannot be written. */
-    private final @Nullable RemovalFile removals;
-
-    private final @Nullable RemovalWriter removalWriter;
+    private final SnapshotJournal journal;
+    private final JournalWriter writer;
+    private final Compactions compactions;
     private final HistoryFile history;
     private final Registry registry;
     private final BooleanSupplier mayMissInstances;
     private final DurableCommands durable;
     private final Lane lane;
 
-    /** The change count of the state in the file. Confined to the lane after the start. */
-    private long writtenChanges = -1;
+    /** The registry's change count at the last save. */
+    private long savedChanges = -1;
 
-    /** Whether the file is noted as outdated. Confined like {@link #writtenChanges}. */
+    /** See {@link DurableCommands#unsavedChanges}. */
+    private long savedSettings;
+
+    /** Whether the files are noted as outdated. */
     private boolean isOutdated;
-
-    private final WriteFailureLog failures;
 
     /**
      * @param directory the directory of the file; created if it does not exist
@@ -96,26 +85,15 @@ public final class SnapshotStore implements AutoCloseable {
             throws IOException {
         PrivateFiles.createDirectories(directory);
         this.file = new SnapshotFile(directory);
-        this.removals = openRemovals(directory);
-        this.removalWriter = removals == null ? null : new RemovalWriter(removals, workers);
+        this.journal = file.journal();
+        this.writer = new JournalWriter(journal, workers);
+        this.compactions = new Compactions(file.path(), this::compact, workers);
         this.history = new HistoryFile(directory, registry);
         this.registry = registry;
         this.mayMissInstances = mayMissInstances;
         this.durable = durable;
         this.isOutdated = file.isOutdated();
-        this.failures = new WriteFailureLog(file.path(), SnapshotStore::nowMs);
         this.lane = workers.open(WRITES);
-    }
-
-    private static @Nullable RemovalFile openRemovals(Path directory) {
-        try {
-            return new RemovalFile(directory);
-        } catch (IOException failure) {
-            log.warn(
-                    "warm start: if this server is killed, the instances that were removed last may return: {}",
-                    failure.toString());
-            return null;
-        }
     }
 
     /**
@@ -128,15 +106,16 @@ public final class SnapshotStore implements AutoCloseable {
      */
     public EarlierState restore(ClientManager clients, EventLoop loop, Optional<List<Record>> known) {
         history.restore();
+        SnapshotReader reader = new SnapshotReader(file, history.exists());
         WarmStart start = new WarmStart(registry, durable, clients, loop);
         if (known.isPresent()) {
             KnownRegistrations registrations = new KnownRegistrations(known.get(), start::restore);
-            read(registrations::accept);
+            reader.read(registrations::accept);
             registrations.finish();
 
             return start.finish() ? EarlierState.RESTORED : EarlierState.OUTDATED;
         }
-        EarlierState read = read(start::restore);
+        EarlierState read = reader.read(start::restore);
         return !start.finish() && read == EarlierState.RESTORED ? EarlierState.OUTDATED : read;
     }
 
@@ -148,143 +127,112 @@ public final class SnapshotStore implements AutoCloseable {
         return start.finish() ? EarlierState.RESTORED : EarlierState.OUTDATED;
     }
 
-    /** Passes on the records of the file; returns whether instances can be missing in it. */
-    private EarlierState read(Consumer<Record> records) {
-        try {
-            file.check();
-        } catch (NoSuchFileException none) {
-            if (history.exists()) {
-                log.warn("warm start: {} is missing, so the server starts empty. {}", file.path(), REMEDY);
-                return EarlierState.UNKNOWN;
-            }
-            log.info("warm start: {} does not exist yet", file.path());
-            return isOutdated ? EarlierState.UNKNOWN : EarlierState.NONE;
-        } catch (IOException unusable) {
-            setAside(unusable, "empty");
-            return EarlierState.UNKNOWN;
-        }
-        try {
-            file.read(removals == null ? records : removals.without(records));
-        } catch (IOException unusable) {
-            setAside(unusable, "with the records before the error");
-            return EarlierState.UNKNOWN;
-        }
-        return isOutdated || (removals != null && removals.count() > 0) ? EarlierState.OUTDATED : EarlierState.RESTORED;
-    }
-
-    private void setAside(Exception unusable, String with) {
-        try {
-            log.warn(
-                    "warm start: {} cannot be used ({}); it was renamed to {}, and the server starts {}. {}",
-                    file.path(),
-                    unusable.getMessage(),
-                    file.setAside(System.currentTimeMillis()),
-                    with,
-                    REMEDY);
-        } catch (IOException failure) {
-            log.warn(
-                    "warm start: {} cannot be used ({}) and cannot be renamed ({}); the server starts {}. {}",
-                    file.path(),
-                    unusable.getMessage(),
-                    failure.toString(),
-                    with,
-                    REMEDY);
-        }
-    }
-
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    }
-
     /** Starts to save the state after each change. */
     public void start() {
-        RemovalWriter removed = removalWriter;
-        if (removed != null) {
-            registry.shards().forEach(shard -> shard.loop().run(() -> shard.onSavedClaimEnded(removed::add)));
-        }
-        noteNextChange();
-        saveAfter(MIN_PAUSE_MS);
+        track();
+        lane.every(SAVE_MS, this::saveChanges);
         lane.every(HISTORY_EVERY_MS, history::save);
     }
 
-    private void saveAfter(long pauseMs) {
-        lane.after(pauseMs, () -> {
-            long startMs = nowMs();
-            boolean isSaved = saveIfChanged();
-            saveAfter(pauseMs(nowMs() - startMs, isSaved));
-        });
+    /** Starts what does not wait for a timer: removals, replacements, and the note that the files are outdated. */
+    void track() {
+        registry.shards().forEach(shard -> shard.loop().run(() -> shard.onSavedClaimsEnded(writer::addUrgent)));
+        var unused = UnsavedInstances.collect(registry, UnsavedInstances.Kind.OWN, writer::add);
+        noteNextChange();
     }
 
-    /** The pause after a write that took some time. */
-    static long pauseMs(long writeMs, boolean isSaved) {
-        return Math.max(isSaved ? MIN_PAUSE_MS : FAILURE_PAUSE_MS, PAUSE_FACTOR * writeMs);
-    }
-
-    /** Notes on the disk that the file is outdated as soon as the registry changes. */
+    /** Notes on the disk that the files are outdated as soon as the registry changes. */
     private void noteNextChange() {
-        registry.onNextChange(() -> lane.offer(this::noteChange));
+        registry.onNextChange(() -> lane.offer(() -> setOutdated(true)));
     }
 
-    private void noteChange() {
-        if (!isOutdated) {
+    private void setOutdated(boolean isNowOutdated) {
+        if (isOutdated != isNowOutdated) {
             try {
-                file.setOutdated(true);
-                isOutdated = true;
+                file.setOutdated(isNowOutdated);
+                isOutdated = isNowOutdated;
             } catch (IOException failure) {
-                failures.failed(failure);
+                leaveToCompaction(failure);
             }
         }
     }
 
-    private void noteIfComplete() throws IOException {
+    /** A compaction saves what is missing, or reports the problem if the disk still fails. */
+    private void leaveToCompaction(Throwable failure) {
+        log.debug("changes were not saved", failure);
+        journal.onGap();
+    }
+
+    private void saveChanges() {
+        boolean hasChanged = appendChanges();
+        if (compactions.isRunning()) {
+            return;
+        }
+        if (journal.needsCompaction()) {
+            setOutdated(true);
+            compactions.startIfDue();
+        } else if (!hasChanged) {
+            // Only after a quiet period, because steady changes would otherwise sync the directory each time.
+            noteIfComplete();
+        }
+    }
+
+    /** Returns whether the registry had changed. */
+    private boolean appendChanges() {
+        long settings = durable.unsavedChanges();
+        if (settings != savedSettings) {
+            // These are only in the snapshot, which a downgrade reads without its journal.
+            savedSettings = settings;
+            journal.onGap();
+        }
+        long changes = registry.changes();
+        if (changes == savedChanges) {
+            return false;
+        }
+        savedChanges = changes;
+        setOutdated(true);
+        try {
+            var collected = UnsavedInstances.collect(registry, UnsavedInstances.Kind.OWN, writer::add);
+            if (!Threads.await(collected, COLLECT_MS, "collecting the changes")) {
+                journal.onGap();
+            }
+            writer.flush();
+            journal.force();
+        } catch (IOException | RuntimeException | Error failure) {
+            leaveToCompaction(failure);
+        }
+        return true;
+    }
+
+    private void noteIfComplete() {
         if (isOutdated && !mayMissInstances.getAsBoolean()) {
             // In this order no change is missed.
             noteNextChange();
-            if (registry.changes() == writtenChanges) {
-                file.setOutdated(false);
-                isOutdated = false;
-            }
+            setOutdated(registry.changes() != savedChanges);
         }
     }
 
-    /** Saves the state; returns false if this failed. */
-    private boolean saveIfChanged() {
-        long changes = registry.changes();
-        try {
+    private void compact() throws IOException {
+        journal.compact(() -> {
+            List<ServiceRecord> records = Threads.await(registry.records(), COLLECT_MS, "collecting the state");
+            return Iterators.concat(RecordWriter.records(records), durable.unsaved());
+        });
+        Files.deleteIfExists(file.removals());
+    }
 
-            if (changes != writtenChanges) {
-                // Writing may take long; the lane could not note a change meanwhile.
-                noteChange();
-                long removed = removals == null ? 0 : removals.count();
-                List<ServiceRecord> records = Threads.await(registry.records(), COLLECT_MS, "collecting the state");
-                file.write(Iterators.concat(RecordWriter.records(records), durable.unsaved()));
-                if (removals != null) {
-                    removals.clear(removed);
-                    removals.flush();
-                }
-                writtenChanges = changes;
-                failures.succeeded();
-            }
+    /** Leaves a snapshot that has everything, so that the next start need not replay the journal. */
+    private boolean saveLast() throws InterruptedException, ExecutionException {
+        appendChanges();
+        compactions.await();
+        if (journal.needsCompaction() || !journal.isCompacted()) {
+            setOutdated(true);
+            compactions.start();
+            compactions.await();
+        }
+        if (!journal.needsCompaction()) {
             noteIfComplete();
-            return true;
-        } catch (IOException | RuntimeException | Error failure) {
-            // Not thrown again: the next save would not be planned.
-            failures.failed(failure);
-            return false;
         }
-    }
-
-    /** Also replaces a file that was damaged since it was written. */
-    private boolean saveLast() {
-        if (registry.changes() == writtenChanges) {
-            try {
-                file.check();
-            } catch (IOException damaged) {
-                log.warn("{} is damaged or missing, and is written again", file.path());
-                writtenChanges = -1;
-            }
-        }
-        return saveIfChanged();
+        return true;
     }
 
     private boolean saveHistory() {
@@ -294,12 +242,21 @@ public final class SnapshotStore implements AutoCloseable {
 
     /** Why the state cannot be saved, or empty. Any thread. */
     public String problem() {
-        return failures.problem();
+        return compactions.problem();
     }
 
     /** Saves the state soon if it has changed. Returns at once. */
     public void save() {
-        lane.offer(this::saveIfChanged);
+        lane.offer(this::saveChanges);
+    }
+
+    /** Does one periodic save, including a compaction that it starts. */
+    CompletableFuture<?> saveOnce() {
+        return lane.submit(() -> {
+            saveChanges();
+            compactions.await();
+            return true;
+        });
     }
 
     /** Saves the state a last time. The event loops must still run. */
@@ -317,6 +274,7 @@ public final class SnapshotStore implements AutoCloseable {
             log.warn("cannot save the state at shutdown", failure);
         } finally {
             lane.close();
+            compactions.close();
         }
     }
 }

@@ -4,6 +4,7 @@ package io.roster.server.storage.warmstart;
 
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.raft.UpgradeBackup;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import org.slf4j.Logger;
 
 /**
@@ -37,6 +39,11 @@ public final class UpgradeSnapshot {
             String last = UpgradeBackup.versionIn(data.resolve(OPENED_BY));
             if (last.equals(version)) {
                 return;
+            }
+            SnapshotJournal journal = new SnapshotFile(data).journal();
+            if (Files.exists(snapshot) && !Files.exists(journal.path())) {
+                // Releases before 0.7 have no journal, and a missing one would count as lost changes.
+                journal.append(Collections.emptyIterator());
             }
             // A lost or damaged marker is no reason to replace the copy.
             if (Files.exists(snapshot) && !(last.isEmpty() && Files.exists(copy))) {

@@ -50,6 +50,7 @@ import io.roster.server.text.Loggers;
 import io.roster.server.text.Quantity;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ final class WarmStart {
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger beyondLimits = new AtomicInteger();
     private final List<CheckFailures.Failure> failures = new ArrayList<>();
-    private int services;
+    private final Set<ServiceName> services = new HashSet<>();
     private int claims;
 
     /**
@@ -130,11 +131,11 @@ final class WarmStart {
                 clients.close(client, CloseReason.LOST, "it had no registrations before the restart of the server");
             }
         }
-        if (services > 0) {
+        if (!services.isEmpty()) {
             log.info(
                     "warm start: restored {} of {}; waiting for {} to reconnect",
                     Quantity.of(claims, "instance"),
-                    Quantity.of(services, "service"),
+                    Quantity.of(services.size(), "service"),
                     Quantity.of(clientsByIndex.size(), "client"));
         }
         if (beyondLimits.get() > 0) {
@@ -205,7 +206,9 @@ final class WarmStart {
                 failures.add(failure);
             }
         }
-        services += stored.getTrafficCount() == 0 && (stored.getFailingCount() == 0 || !requests.isEmpty()) ? 1 : 0;
+        if (!requests.isEmpty() || stored.hasSettings() || stored.getOverridesCount() + stored.getDrainsCount() > 0) {
+            services.add(name);
+        }
         claims += requests.size();
         if (!requests.isEmpty()) {
             register(name, List.copyOf(requests.values()));

@@ -5,6 +5,7 @@ package io.roster.server.cluster.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.cluster.v1.FormerClaims;
+import io.roster.server.core.state.Registry;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
@@ -116,15 +117,16 @@ class ClockJumpTest {
     void savedCopiesAreListedWhateverTheTimeOfTheirFile(long days, @TempDir Path data) throws IOException {
         cluster.node(1).provider("a").registers("s", ADDRESS);
         cluster.pass(1_000);
+        Registry registry = cluster.node(0).registry();
         List<MemberCopy> copies = cluster.membership(0).view().copies();
-        try (SavedCopies saved = new SavedCopies(data, () -> copies, new Workers())) {
+        try (SavedCopies saved = new SavedCopies(data, registry, () -> copies, new Workers())) {
             saved.start();
         }
         Files.setLastModifiedTime(
                 data.resolve("registry.others"), FileTime.from(Instant.now().minus(Duration.ofDays(days))));
         List.of(0, 1, 2).forEach(cluster::kill);
 
-        try (SavedCopies saved = new SavedCopies(data, List::of, new Workers())) {
+        try (SavedCopies saved = new SavedCopies(data, registry, List::of, new Workers())) {
             cluster.start(0, new TestCluster.Disk(List.of(), saved.read()));
             assertThat(MemberCopy.isSavedNewer(
                             saved.ageMs(),

@@ -107,6 +107,9 @@ class InstanceClaimsTest {
         public void onAdded(Registration claim) {}
 
         @Override
+        public void onClientUpdated(Registration claim) {}
+
+        @Override
         public void onNewest(Registration claim) {}
 
         @Override

@@ -129,7 +129,8 @@ class ProblemsTest extends Sites {
         Path obstacle = folder.resolve("member-" + ports.get(1)).resolve("registry.snapshot.tmp/obstacle");
         // The server may be writing a file with this name.
         Eventually.eventually(obstacle.toFile()::mkdirs);
-        failing.register("orders", 1);
+        // Without this, a change would only be appended to the journal.
+        Files.deleteIfExists(folder.resolve("member-" + ports.get(1)).resolve("registry.snapshot"));
 
         String text = "127.0.0.1:" + ports.get(1) + " cannot write registry snapshots";
         awaitProblem(failing, text, "roster_problem{kind=\"registry-snapshot\"}");

@@ -189,6 +189,11 @@ class DamagedFilesTest extends Sites {
             case "log_N-N", "log_inprogress_N", "snapshot.N_N" -> recoverOrRestore(file, damage);
             case "token.key" -> deleteKey(file, damage);
             case "registry.snapshot" -> registerAgain(file);
+            case "registry.journal" -> {
+                Site started = start();
+                assertThat(warnings.about(file)).contains("Clients register again");
+                yield started;
+            }
             case "move.changes" -> {
                 Site started = start();
                 assertThat(warnings.about(file)).contains("roster migrate held");

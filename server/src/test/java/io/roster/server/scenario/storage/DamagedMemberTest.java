@@ -127,8 +127,8 @@ class DamagedMemberTest extends Sites {
     private List<String> kinds() {
         return DataFiles.in(data).stream()
                 .map(DataFiles::kind)
-                .filter(kind ->
-                        !kind.matches("SHA.*|.*lock|.*tmp|.*opened-by|version|registry\\.(snapshot.*|changes|removed)"))
+                .filter(kind -> !kind.matches(
+                        "SHA.*|.*lock|.*tmp|.*opened-by|version|registry\\.(snapshot.*|changes.*|journal)"))
                 .toList();
     }
 

@@ -20,7 +20,7 @@ final class SelfTurningLoop implements EventLoop {
     /** A timer. It runs again if it has a period. */
     private record Due(long atMs, long periodMs, Runnable command) {}
 
-    void advance(long ms) {
+    synchronized void advance(long ms) {
         long until = nowMs + ms;
         while (true) {
             Due next = timers.stream()
@@ -42,11 +42,11 @@ final class SelfTurningLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return running;
+        return Thread.holdsLock(this) && running;
     }
 
     @Override
-    public void execute(Runnable command) {
+    public synchronized void execute(Runnable command) {
         mailbox.add(command);
         if (running) {
             return;
@@ -79,6 +79,11 @@ final class SelfTurningLoop implements EventLoop {
 
     @Override
     public Timer after(long delayMs, Runnable command) {
+        if (delayMs <= 1) {
+            // The pause between two slices of a long task.
+            execute(command);
+            return () -> {};
+        }
         return start(new Due(nowMs + delayMs, 0, command));
     }
 

@@ -4,14 +4,10 @@ package io.roster.server.storage.warmstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.roster.server.client.CloseReason;
-import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.client.EarlierState;
 import io.roster.server.core.model.Instance;
-import io.roster.server.fixture.Eventually;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,9 +91,8 @@ class SnapshotStoreTest {
 
     @Test
     void thePauseBetweenWritesGrowsWithTheirDuration() {
-        assertThat(SnapshotStore.pauseMs(1, true)).isEqualTo(500);
-        assertThat(SnapshotStore.pauseMs(200, true)).isEqualTo(2_000);
-        assertThat(SnapshotStore.pauseMs(1, false)).as("after a failure").isEqualTo(5_000);
+        assertThat(Compactions.pauseMs(200, true)).isEqualTo(2_000);
+        assertThat(Compactions.pauseMs(1, false)).as("after a failure").isEqualTo(5_000);
     }
 
     @Test
@@ -125,29 +120,6 @@ class SnapshotStoreTest {
                 .isEqualTo(EarlierState.OUTDATED);
         Files.delete(folder.resolve(SnapshotFile.NAME));
         assertThat(restore()).as("without a file").isEqualTo(EarlierState.UNKNOWN);
-    }
-
-    @Test
-    void whatWasRemovedOrReplacedAfterTheLastSaveDoesNotReturn() throws Exception {
-        SnapshotStore store = new SnapshotStore(folder, first.registry, () -> false, first.commands, new Workers());
-        ConnectionBasedClient client = first.stream("p/1");
-        first.registers(client, "orders", Instance.of("10.0.0.1", 80));
-        first.registers("orders", Instance.of("10.0.0.2", 80));
-        first.registers("orders", Instance.of("10.0.0.3", 80));
-        store.start();
-        // No state is saved after this one, as if the server were killed before the next.
-        store.close();
-
-        first.clients.close(client, CloseReason.GRACEFUL, "it has ended");
-        first.registers("orders", Instance.of("10.0.0.2", 80).withWeight(0));
-        first.registers("orders", Instance.of("10.0.0.3", 80));
-
-        Eventually.eventually(() -> assertDoesNotThrow(() -> new RemovalFile(folder).count()) == 2);
-        assertThat(restore()).isEqualTo(EarlierState.OUTDATED);
-        assertThat(second.list("orders")).containsExactly("10.0.0.3");
-
-        new SnapshotStore(folder, second.registry, () -> false, second.commands, new Workers()).close();
-        assertThat(new RemovalFile(folder).count()).as("after the next save").isZero();
     }
 
     private EarlierState restore() throws IOException {
