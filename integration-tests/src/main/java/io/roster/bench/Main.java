@@ -66,7 +66,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "WORKLOAD",
             completionCandidates = WorkloadNames.class,
             description =
-                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, peers (compares other registries), eureka (polling Eureka clients), or jmh (micro-benchmarks of the registry core).")
+                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, streams (a short run with 5,000 streams), peers (compares other registries), eureka (polling Eureka clients), or jmh (micro-benchmarks of the registry core).")
     private String workload = "";
 
     @Option(
@@ -151,7 +151,17 @@ public final class Main implements Callable<Integer> {
             return 0;
         }
         if (PeerRun.NAME.equals(workload)) {
-            return peers.run(plan, servers, clientLoops, this::printJson) ? 0 : 1;
+            Path otherJar =
+                    other == null || Set.of(PLAIN, MeasuredServer.CEILING).contains(other) ? null : Path.of(other);
+            return peers.run(plan, servers, otherJar, clientLoops, this::printJson) ? 0 : 1;
+        }
+        if (StreamsRun.NAME.equals(workload)) {
+            Result result = new StreamsRun(plan).run(servers, wire(security()), clientLoops);
+            printJson(result);
+            if (report != null) {
+                HtmlReport.write(report, List.of(result));
+            }
+            return hasViolations(result) ? VIOLATIONS_FOUND : 0;
         }
         if (EurekaPolling.NAME.equals(workload)) {
             return eureka() ? 0 : 1;
@@ -235,6 +245,9 @@ public final class Main implements Callable<Integer> {
         if (other == null) {
             return;
         }
+        if (StreamsRun.NAME.equals(workload)) {
+            throw new BenchException("--vs with streams (expected: peers --work streams-10k to compare servers)");
+        }
         if (other.equals(MeasuredServer.CEILING)) {
             checkCeiling();
         } else if (!other.equals(PLAIN) && !Files.isRegularFile(Path.of(other))) {
@@ -251,7 +264,7 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static boolean hasViolations(Result result) {
+    static boolean hasViolations(Result result) {
         Spread violations = result.server().spreads().get(Figure.VIOLATIONS);
         return violations != null && violations.max() > 0;
     }
@@ -279,7 +292,7 @@ public final class Main implements Callable<Integer> {
         Workload wanted = Workloads.named(workload)
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
-                        + ", growth, tenfold, all, peers, eureka or jmh)"));
+                        + ", growth, tenfold, all, streams, peers, eureka or jmh)"));
         if (!possible.contains(wanted)) {
             throw new BenchException("workload: " + workload + " with --wire=" + wireName
                     + (servers.canBeRepeated() ? "" : " and --target or --nodes") + " (expected: "
@@ -332,7 +345,7 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static void warnOfDifferentJvms(MeasuredServer one, MeasuredServer other) {
+    static void warnOfDifferentJvms(MeasuredServer one, MeasuredServer other) {
         Set<String> different =
                 Sets.symmetricDifference(new JvmTools(one.pid()).options(), new JvmTools(other.pid()).options());
         if (one.pid() != 0 && !different.isEmpty()) {

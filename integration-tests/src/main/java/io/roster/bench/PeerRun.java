@@ -27,8 +27,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** {@code roster-bench peers}: the same work on Roster and on the registries that a user could choose instead. Used by one thread. */
@@ -38,6 +40,8 @@ final class PeerRun {
 
     /** The server of {@code --target} takes the place of this registry. */
     private static final String NACOS = "nacos";
+
+    private static final String STREAMS_WORKLOAD = "churn";
 
     /** Scripts for earlier releases may name these. */
     private static final List<String> FORMER_PEERS = List.of("consul", "zookeeper", "eureka");
@@ -58,8 +62,9 @@ final class PeerRun {
             names = "--without",
             paramLabel = "PEER",
             split = ",",
-            description = "Leave out these columns (peers only): roster-nacos, nacos, nacos-no-delay, r-nacos or"
-                    + " etcd. Default: none.")
+            description =
+                    "Leave out these columns (peers only): roster-nacos, ceiling, nacos, nacos-no-delay, r-nacos or"
+                            + " etcd. Default: none.")
     private List<String> without = List.of();
 
     @Option(
@@ -71,8 +76,8 @@ final class PeerRun {
 
     private boolean isComplete = true;
 
-    /** Roster with the clients of one protocol. */
-    private record Roster(String name, WireProtocol wire, Servers servers) implements Peer {
+    /** A build of Roster with the clients of one protocol. */
+    private record Roster(String name, WireProtocol wire, IntFunction<List<ServerProcess>> launcher) implements Peer {
 
         @Override
         public String missing() {
@@ -81,14 +86,40 @@ final class PeerRun {
 
         @Override
         public List<ServerProcess> launch(int nodes) {
-            return servers.launch(wire, nodes);
+            return launcher.apply(nodes);
+        }
+    }
+
+    /** The no-op server, for the rows of many streams. */
+    private record Ceiling(WireProtocol wire, Servers servers) implements Peer {
+        @Override
+        public String name() {
+            return MeasuredServer.CEILING;
+        }
+
+        @Override
+        public String missing() {
+            return "";
+        }
+
+        @Override
+        public List<ServerProcess> launch(int nodes) {
+            return List.of(servers.launchCeiling(wire, List.of()));
+        }
+
+        @Override
+        public String substitute(String workload) {
+            return workload.equals(STREAMS_WORKLOAD) ? "" : "-";
         }
     }
 
     /** Does all work and prints the table. Returns false if a registry did not finish its work. */
-    boolean run(Plan plan, Servers servers, int clientLoops, Consumer<Result> afterTable) {
+    boolean run(Plan plan, Servers servers, @Nullable Path otherJar, int clientLoops, Consumer<Result> afterTable) {
         Collection<List<PeerWork>> chosen = chosenWork();
-        List<Peer> peers = installed(servers);
+        List<Peer> peers = installed(servers, otherJar);
+        if (chosen.stream().noneMatch(steps -> steps.get(0).workload().equals(STREAMS_WORKLOAD))) {
+            peers.removeIf(Ceiling.class::isInstance);
+        }
         PeerTable table = new PeerTable(peers.stream().map(Peer::name).toList());
         List<Result> results = new ArrayList<>();
         for (List<PeerWork> steps : chosen) {
@@ -101,6 +132,14 @@ final class PeerRun {
                     List<MeasuredServer> working = started.stream()
                             .filter(server -> "".equals(substitutes.get(server.name())))
                             .toList();
+                    for (MeasuredServer each : working) {
+                        if (each.isCeiling()) {
+                            each.uploadResponses(
+                                    () -> servers.launch(each.wire(), 1).get(0),
+                                    workload(step),
+                                    plan.orElse(step.sizes()));
+                        }
+                    }
                     List<Result> measured = run(workload(step), plan.orElse(step.sizes()), working);
                     table.add(step, measured.stream().map(Result::server).toList(), substitutes);
                     results.addAll(measured);
@@ -138,10 +177,16 @@ final class PeerRun {
         }
     }
 
-    private List<Peer> installed(Servers servers) {
-        List<Peer> all = new ArrayList<>(List.of(
-                new Roster("roster", new NativeProtocol(Security.NONE, GRACE_PERIOD_MS), servers),
-                new Roster("roster-nacos", new NacosProtocol(Security.NONE), servers)));
+    private List<Peer> installed(Servers servers, @Nullable Path otherJar) {
+        WireProtocol own = new NativeProtocol(Security.NONE, GRACE_PERIOD_MS);
+        WireProtocol nacos = new NacosProtocol(Security.NONE);
+        List<Peer> all = new ArrayList<>();
+        all.add(new Roster("roster", own, nodes -> servers.launch(own, nodes)));
+        if (otherJar != null) {
+            all.add(new Roster(Servers.OTHER_JAR, own, nodes -> servers.launch(otherJar, own, nodes)));
+        }
+        all.add(new Ceiling(own, servers));
+        all.add(new Roster("roster-nacos", nacos, nodes -> servers.launch(nacos, nodes)));
         all.addAll(Peer.others(programs));
         List<String> names = Stream.concat(all.stream().map(Peer::name), FORMER_PEERS.stream())
                 .toList();
@@ -218,6 +263,9 @@ final class PeerRun {
             } else if (nodes == 1 && !workload(steps.get(0)).needsLauncher()) {
                 started.add(servers.target(NACOS, peer.wire(), loops));
             }
+        }
+        if (started.size() > 1 && started.get(1).name().equals(Servers.OTHER_JAR)) {
+            Main.warnOfDifferentJvms(started.get(0), started.get(1));
         }
         return started;
     }

@@ -28,6 +28,8 @@ import picocli.CommandLine.Option;
 
 /** Starts and stops the servers that are measured. Used by one thread. */
 final class Servers {
+    /** The name of the server of {@code --vs FILE}. */
+    static final String OTHER_JAR = "other jar";
 
     /**
      * Settings of every server that the harness starts. The limits are high enough for all workloads. The server
@@ -157,6 +159,13 @@ final class Servers {
                 : launchCluster(jar(), List.of(), wire, clusterPorts(count));
     }
 
+    /** The same for another jar. */
+    List<ServerProcess> launch(Path jar, WireProtocol wire, int count) {
+        return count == 1
+                ? List.of(launchServer(wire.portOffset(), jar, List.of(), serverArguments))
+                : launchCluster(jar, List.of(), wire, clusterPorts(count));
+    }
+
     /** The lowest port leads a new Raft log. So the measured server is always a follower, like that of most clients. */
     private static List<Integer> clusterPorts(int count) {
         return FreePort.several(count).stream()
@@ -199,12 +208,9 @@ final class Servers {
     /** Starts the server of another jar with the same options, or as many of them as this build has. */
     MeasuredServer otherJar(Path jar, WireProtocol wire, ClientLoops loops) {
         return areCluster()
-                ? cluster("other jar", jar, List.of(), wire, loops)
+                ? cluster(OTHER_JAR, jar, List.of(), wire, loops)
                 : started(
-                        "other jar",
-                        wire,
-                        loops,
-                        () -> launchServer(wire.portOffset(), jar, List.of(), serverArguments));
+                        OTHER_JAR, wire, loops, () -> launchServer(wire.portOffset(), jar, List.of(), serverArguments));
     }
 
     /**
@@ -272,7 +278,8 @@ final class Servers {
                 : List.of("-XX:StartFlightRecording=settings=profile,dumponexit=true,filename=" + profile);
     }
 
-    private ServerProcess launchCeiling(WireProtocol wire, List<Integer> followers) {
+    /** Starts a ceiling server, which the caller must stop. */
+    ServerProcess launchCeiling(WireProtocol wire, List<Integer> followers) {
         int port = FreePort.withNeighbour(CeilingOptions.UPLOAD_OFFSET);
         List<String> command = new ArrayList<>(jvmArguments);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), CeilingServer.class.getName()));

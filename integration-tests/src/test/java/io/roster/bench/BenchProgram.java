@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The packaged benchmark program, which runs in a process of its own. */
 final class BenchProgram {
+    static final String JAR = System.getProperty("roster.bench.jar", "target/roster-bench.jar");
 
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
@@ -34,7 +35,7 @@ final class BenchProgram {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 QUICK_START,
                 "-jar",
-                System.getProperty("roster.bench.jar", "target/roster-bench.jar"),
+                JAR,
                 "--json",
                 "--jvm-arg=" + QUICK_START));
         command.addAll(arguments);

@@ -51,12 +51,17 @@ final class CeilingLoop {
     }
 
     void subscribe(ByteBuffer service, CeilingSubscriber subscriber) {
+        subscriber.services().add(service);
         subscriptions.computeIfAbsent(service, name -> new ArrayList<>()).add(subscriber.new Subscription());
     }
 
     void unsubscribe(CeilingSubscriber subscriber) {
-        subscriptions.values().forEach(each -> each.removeIf(subscription -> subscription.belongsTo(subscriber)));
-        subscriptions.values().removeIf(List::isEmpty);
+        for (ByteBuffer service : subscriber.services()) {
+            subscriptions.computeIfPresent(service, (name, all) -> {
+                all.removeIf(subscription -> subscription.belongsTo(subscriber));
+                return all.isEmpty() ? null : all;
+            });
+        }
     }
 
     /**

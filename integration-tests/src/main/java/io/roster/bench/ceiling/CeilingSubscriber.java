@@ -4,7 +4,10 @@ package io.roster.bench.ceiling;
 
 import io.grpc.ServerCall;
 import io.roster.server.transport.UnreadResponses;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -19,11 +22,18 @@ final class CeilingSubscriber {
     /** The subscriptions with changes that were not sent. */
     private final Queue<Subscription> waiting = new ArrayDeque<>(2);
 
+    private final List<ByteBuffer> services = new ArrayList<>(1);
+
     CeilingSubscriber(Ceiling ceiling, ServerCall<byte[], PreparedMessage> call) {
         this.ceiling = ceiling;
         this.call = call;
         // The threshold of a real server.
         call.setOnReadyThreshold(UnreadResponses.SMALL_BYTES);
+    }
+
+    /** What it has subscribed to. */
+    List<ByteBuffer> services() {
+        return services;
     }
 
     /** The client reads again. */

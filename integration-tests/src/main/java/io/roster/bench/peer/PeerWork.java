@@ -79,12 +79,12 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     }
 
     /** Each stream subscribes to one service, which has five instances and ten subscribers. */
-    private static PeerWork streams(int count) {
+    public static PeerWork streams(int count) {
         return new PeerWork(
                 "streams-" + count / 1_000 + "k",
                 1,
                 "churn",
-                Plan.of(100, count / 10, 5, 10, 4, 3, 5)
+                Plan.of(100, Math.max(1, count / 10), 5, 10, 4, 3, 5)
                         .withStreams(count, Math.max(1, count / MAX_CONNECTIONS), CHANGES_PER_SECOND),
                 List.of(
                         new PeerFigure("push latency p50, ms", Figure.P50, US_TO_MS),
@@ -92,6 +92,9 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                         new PeerFigure("server CPU, % of a core", Figure.SERVER_CPU, PERCENT),
                         new PeerFigure("server RSS, MiB", Figure.RSS, 1),
                         new PeerFigure("live heap, MiB", Figure.HEAP, 1),
+                        new PeerFigure("server GC pauses, % of the time", Figure.COLLECTION, 1),
+                        new PeerFigure("load generator's GC pauses, % of the time", Figure.CLIENT_COLLECTION, 1),
+                        new PeerFigure("load generator's longest GC pause, ms", Figure.CLIENT_PAUSE, 1),
                         new PeerFigure("incorrect lists", Figure.VIOLATIONS, 1)));
     }
 

@@ -43,6 +43,8 @@ public enum Figure {
     RSS("server RSS", "MiB"),
     HEAP("server heap after GC", "MiB"),
     COLLECTION("server GC share", "%"),
+    CLIENT_COLLECTION("client GC share", "%"),
+    CLIENT_PAUSE("longest client GC pause", "ms"),
     STARTUP_CPU("CPU until ready", "ms"),
     RSS_IDLE("RSS after start", "MiB"),
     RSS_AFTER("RSS after the round", "MiB"),
@@ -73,6 +75,11 @@ public enum Figure {
 
     /** Whether the ratio of two servers is meaningful for this figure. */
     boolean isComparable() {
-        return unit.length() > 0 && this != CLIENT_CPU && this != CLIENT_SHARE && this != COLLECTION;
+        return unit.length() > 0
+                && this != CLIENT_CPU
+                && this != CLIENT_SHARE
+                && this != COLLECTION
+                && this != CLIENT_COLLECTION
+                && this != CLIENT_PAUSE;
     }
 }

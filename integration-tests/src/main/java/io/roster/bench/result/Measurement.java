@@ -27,6 +27,7 @@ public final class Measurement {
     private long sent;
     private long received;
     private long startedNs;
+    private Map<Figure, Double> clientPauses = Map.of();
 
     /**
      * @param serverPid the server's process id, or 0 if it is unknown
@@ -36,6 +37,16 @@ public final class Measurement {
         this.otherPid = otherPid;
         this.serverPid = serverPid;
         this.traffic = traffic;
+    }
+
+    /** Measures the only interval of a round, with the load generator's GC pauses. */
+    public void runWithPauses(Runnable load) {
+        try (ClientPauses pauses = new ClientPauses()) {
+            start();
+            load.run();
+            stop();
+            clientPauses = pauses.figures();
+        }
     }
 
     public void start() {
@@ -82,6 +93,7 @@ public final class Measurement {
      */
     public Round round(RequestStats stats, long operations) {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        figures.putAll(clientPauses);
         if (operations > 0) {
             figures.put(Figure.RATE, operations / seconds);
             put(figures, Figure.SERVER_CPU_PER_OPERATION, serverCpu * US_PER_S / operations);

@@ -76,9 +76,7 @@ final class ChurnTrial implements Trial {
             sequences.add(
                     new ChurnRequests(group.wire(), expected, places.get(i), gone.get(i), random.split(), untilNs));
         }
-        measurement.start();
-        group.runOpenLoop(publishers, sequences, rate, answers);
-        measurement.stop();
+        measurement.runWithPauses(() -> group.runOpenLoop(publishers, sequences, rate, answers));
         long stoppedNs = System.nanoTime();
         subscribers.awaitExpectedLists(expected, TIMEOUT_MS);
         double convergenceMs = (System.nanoTime() - stoppedNs) / 1e6;

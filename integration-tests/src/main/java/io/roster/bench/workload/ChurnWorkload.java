@@ -39,6 +39,13 @@ final class ChurnWorkload implements Workload {
         return true;
     }
 
+    /** Long enough that the server pushes diffs while they are recorded, and not full lists. */
+    @Override
+    public int listLength(Plan plan) {
+        return 100;
+    }
+
+    /** Only {@code peers} adds the ceiling server, because its pushes can be timed only over the native protocol. */
     @Override
     public boolean hasCeiling() {
         return false;
@@ -72,16 +79,20 @@ final class ChurnWorkload implements Workload {
         ExpectedLists expected = new ExpectedLists();
         List<List<Place>> places = places(publishers.size(), services, instances);
         publish(group, publishers, places, expected);
+        ClientGroup subscribing = server.newSubscriberGroup(group, plan.share(1));
+        List<String> names =
+                IntStream.range(0, services).mapToObj(Names::service).toList();
+        int streams = Math.max(plan.streams(STREAMS), subscribersEach);
+        int rate = plan.rate(group.wire().hasDiffs() ? 5_000 : 500);
+        double seconds = plan.seconds(defaultSeconds);
+        if (server.isCeiling()) {
+            return new ReplayedChurnTrial(server, group, subscribing, publishers, places, rate, seconds, plan.seed())
+                    .subscribe(names, streams, subscribersEach);
+        }
         Violations violations = new Violations();
         PropagationTimer propagation = new PropagationTimer(group.wire(), violations);
-        ClientGroup subscribing = server.newSubscriberGroup(group, plan.share(1));
         CheckedSubscribers subscribers = CheckedSubscribers.connect(
-                subscribing,
-                IntStream.range(0, services).mapToObj(Names::service).toList(),
-                Math.max(plan.streams(STREAMS), subscribersEach),
-                subscribersEach,
-                violations,
-                propagation::listenerFor);
+                subscribing, names, streams, subscribersEach, violations, propagation::listenerFor);
         return new ChurnTrial(
                 server,
                 group,
@@ -91,8 +102,8 @@ final class ChurnWorkload implements Workload {
                 expected,
                 subscribers,
                 propagation,
-                plan.rate(group.wire().hasDiffs() ? 5_000 : 500),
-                plan.seconds(defaultSeconds),
+                rate,
+                seconds,
                 plan.seed());
     }
 

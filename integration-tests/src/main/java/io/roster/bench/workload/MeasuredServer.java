@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import io.roster.bench.ceiling.ResponseUploader;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.process.ServerProcess;
@@ -37,8 +38,16 @@ public record MeasuredServer(
     public static final String CEILING = "ceiling";
 
     /** Whether this is the ceiling server, which needs recorded responses. */
-    boolean isCeiling() {
+    public boolean isCeiling() {
         return name.equals(CEILING);
+    }
+
+    /** Gives this ceiling server the responses of a temporary real one, so that no measured server keeps their instances. */
+    public void uploadResponses(Launcher real, Workload workload, Plan plan) {
+        try (ServerProcess recorded = real.launch()) {
+            recorded.awaitListening();
+            ResponseUploader.upload(address, ResponseRecorder.record(in(recorded), workload, plan));
+        }
     }
 
     /** Whether the harness started the server. */

@@ -28,13 +28,13 @@ public final class Plan {
     @Option(
             names = "--share",
             paramLabel = "COUNT",
-            description = "Streams that share a connection (idle, churn and fanout only).")
+            description = "Streams that share a connection (idle, churn, streams and fanout only).")
     private @Nullable Integer share;
 
     @Option(
             names = "--streams",
             paramLabel = "COUNT",
-            description = "Streams over which the subscriptions are spread (churn only).")
+            description = "Streams over which the subscriptions are spread (churn and streams only).")
     private @Nullable Integer streams;
 
     @Option(
@@ -161,7 +161,7 @@ public final class Plan {
         return plan;
     }
 
-    int clients(int defaultValue) {
+    public int clients(int defaultValue) {
         return use("clients", clients, defaultValue, 1, 100_000);
     }
 
@@ -170,11 +170,11 @@ public final class Plan {
     }
 
     /** The number of streams on one connection. */
-    int share(int defaultValue) {
+    public int share(int defaultValue) {
         return use("share", share, defaultValue, 1, 100);
     }
 
-    int streams(int defaultValue) {
+    public int streams(int defaultValue) {
         return use("streams", streams, defaultValue, 1, 1_000_000);
     }
 
@@ -195,15 +195,15 @@ public final class Plan {
     }
 
     /** Requests per second, or 0 for as many as possible. */
-    int rate(int defaultValue) {
+    public int rate(int defaultValue) {
         return use("rate", rate, defaultValue, 0, 10_000_000);
     }
 
-    int rounds(int defaultValue) {
+    public int rounds(int defaultValue) {
         return use("rounds", rounds, defaultValue, 1, 1_000);
     }
 
-    int warmup(int defaultValue) {
+    public int warmup(int defaultValue) {
         return use("warmup", warmup, defaultValue, 0, 1_000);
     }
 
