@@ -35,16 +35,25 @@ public record Usage(double cpuSeconds, long rssBytes) {
             List<String> fields =
                     List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
             double ticks = Double.parseDouble(fields.get(UTIME)) + Double.parseDouble(fields.get(STIME));
-            return new Usage(ticks / TICKS_PER_SECOND, rss(pid));
+            return new Usage(ticks / TICKS_PER_SECOND, 1_024 * number(pid, "status", "VmRSS:"));
         } catch (IOException notLinux) {
             return UNKNOWN;
         }
     }
 
-    private static long rss(long pid) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {
-            if (line.startsWith("VmRSS:")) {
-                return 1_024 * Long.parseLong(line.replaceAll("[^0-9]", ""));
+    /** The bytes that a process has written to disks, in whole pages; NaN if the system does not provide them. */
+    public static double writtenBytes(long pid) {
+        try {
+            return number(pid, "io", "write_bytes:");
+        } catch (IOException notLinux) {
+            return Double.NaN;
+        }
+    }
+
+    private static long number(long pid, String file, String label) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), file))) {
+            if (line.startsWith(label)) {
+                return Long.parseLong(line.replaceAll("[^0-9]", ""));
             }
         }
         return 0;

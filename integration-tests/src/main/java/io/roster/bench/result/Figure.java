@@ -30,6 +30,7 @@ public enum Figure {
     CLIENT_CPU("client CPU", "cores"),
     CLIENT_SHARE("client share of CPU", "%"),
     ALLOCATED_PER_OPERATION("server allocations per operation", "B"),
+    WRITTEN_PER_OPERATION("bytes to disk per operation", "B"),
     SENT_PER_OPERATION("bytes to server per operation", "B"),
     RECEIVED_PER_OPERATION("bytes to clients per operation", "B"),
     RECEIVED("bytes to clients", "KiB/s"),

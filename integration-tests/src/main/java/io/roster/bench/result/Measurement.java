@@ -24,6 +24,7 @@ public final class Measurement {
     private double serverCpu;
     private double otherCpu;
     private double clientCpu;
+    private double written;
     private long sent;
     private long received;
     private long startedNs;
@@ -53,6 +54,7 @@ public final class Measurement {
         serverCpu -= cpu(serverPid);
         otherCpu -= cpu(otherPid);
         clientCpu -= cpu(ProcessHandle.current().pid());
+        written -= Usage.writtenBytes(serverPid);
         sent -= traffic.sent();
         received -= traffic.received();
         startedNs = System.nanoTime();
@@ -63,6 +65,7 @@ public final class Measurement {
         serverCpu += cpu(serverPid);
         otherCpu += cpu(otherPid);
         clientCpu += cpu(ProcessHandle.current().pid());
+        written += Usage.writtenBytes(serverPid);
         sent += traffic.sent();
         received += traffic.received();
     }
@@ -98,6 +101,9 @@ public final class Measurement {
             figures.put(Figure.RATE, operations / seconds);
             put(figures, Figure.SERVER_CPU_PER_OPERATION, serverCpu * US_PER_S / operations);
             put(figures, Figure.OTHER_CPU_PER_OPERATION, otherCpu * US_PER_S / operations);
+            if (written > 0) {
+                figures.put(Figure.WRITTEN_PER_OPERATION, written / operations);
+            }
             figures.put(Figure.SENT_PER_OPERATION, (double) sent / operations);
             figures.put(Figure.RECEIVED_PER_OPERATION, (double) received / operations);
         }
