@@ -2,18 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.jvm;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.roster.server.loop.Threads;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Returns memory to the system: after the start, and when a burst of work has made the heap grow and is over. The JVM would keep it
- * for ever. Confined to its thread.
+ * for ever. A working server keeps its heap, because the collections would delay its clients. Confined to its thread.
  */
 public final class UnusedHeap {
 
@@ -25,9 +23,6 @@ public final class UnusedHeap {
     /** Less is not worth a collection. */
     private static final long MIN_GROWTH_BYTES = 64L << 20;
 
-    /** A heap that needs no collection for so long is larger than the work needs. */
-    private static final long CALM_MS = 10_000;
-
     private static final long CHECK_MS = 500;
 
     /** An attempt takes at most a minute. The marking of a large heap needs many seconds. */
@@ -36,7 +31,7 @@ public final class UnusedHeap {
     /** G1 shrinks the heap only at the end of a marking. Up to nine collections that follow the last marking may come first. */
     private static final int MAX_COLLECTIONS = 12;
 
-    /** New work can make an attempt fail. After so many failures, the server keeps the present size. */
+    /** After so many failed attempts, the server keeps the present size. Those that new work ends do not count. */
     private static final int MAX_ATTEMPTS = 3;
 
     /** The JVM option for the share of the heap that is free after a garbage collection at least, in percent. */
@@ -50,6 +45,7 @@ public final class UnusedHeap {
 
     private final HotSpotDiagnosticMXBean jvm;
     private final Runtime runtime = Runtime.getRuntime();
+    private final Activity activity = new Activity();
 
     private UnusedHeap(HotSpotDiagnosticMXBean jvm) {
         this.jvm = jvm;
@@ -82,13 +78,11 @@ public final class UnusedHeap {
                 Math.max(Long.parseLong(option("MinHeapSize")), Math.min(MAX_USED_BYTES, runtime.totalMemory()));
         int attempts = 0;
         while (true) {
-            long before = collections();
-            Uninterruptibles.sleepUninterruptibly(CALM_MS, TimeUnit.MILLISECONDS);
-            long size = runtime.totalMemory();
-            if (collections() == before && hasGrown(smallest)) {
+            activity.observe(Activity.WINDOW_MS);
+            if (activity.isIdle() && hasGrown(smallest)) {
+                long size = runtime.totalMemory();
                 shrinkTowards(smallest);
-                attempts++;
-                if (runtime.totalMemory() < size || attempts == MAX_ATTEMPTS) {
+                if (activity.isIdle() && (runtime.totalMemory() < size || ++attempts == MAX_ATTEMPTS)) {
                     attempts = 0;
                     smallest = Math.min(size, runtime.totalMemory());
                     log.debug("the heap has {} MiB instead of {}", smallest >> 20, size >> 20);
@@ -107,7 +101,7 @@ public final class UnusedHeap {
         do {
             size = runtime.totalMemory();
             shrinkBy(this::collectConcurrently);
-        } while (runtime.totalMemory() < size && hasGrown(smallest));
+        } while (activity.isIdle() && runtime.totalMemory() < size && hasGrown(smallest));
     }
 
     private void collectConcurrently() {
@@ -115,7 +109,10 @@ public final class UnusedHeap {
         long last = collections() + MAX_COLLECTIONS;
         jvm.setVMOption(PERIOD, String.valueOf(2 * CHECK_MS));
         for (int i = 0; i < MAX_CHECKS && collections() < last && runtime.totalMemory() >= size; i++) {
-            Uninterruptibles.sleepUninterruptibly(CHECK_MS, TimeUnit.MILLISECONDS);
+            activity.observe(CHECK_MS);
+            if (!activity.isIdle()) {
+                break;
+            }
         }
         jvm.setVMOption(PERIOD, "0");
     }

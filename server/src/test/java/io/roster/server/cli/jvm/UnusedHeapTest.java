@@ -4,6 +4,8 @@ package io.roster.server.cli.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,9 +14,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("limits")
 class UnusedHeapTest {
+
+    private static final String WORKING = "the work is steady";
 
     /** What G1 still has to do when the burst is over. */
     enum Pending {
@@ -49,14 +54,65 @@ class UnusedHeapTest {
         }
     }
 
+    /** Makes its heap grow, and then works too little to need a collection. */
+    static final class SteadyWork {
+
+        private static final byte[][] held = new byte[1_500][];
+
+        private SteadyWork() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            UnusedHeap.release();
+            Arrays.setAll(held, i -> new byte[100_000]);
+            System.gc();
+            if (Boolean.parseBoolean(args[0])) {
+                while (!isShrinking()) {
+                    Thread.sleep(10);
+                }
+                work(5_000);
+            }
+            System.out.println(WORKING);
+            work(25_000);
+        }
+
+        private static boolean isShrinking() {
+            return !ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .getVMOption("G1PeriodicGCInterval")
+                    .getValue()
+                    .equals("0");
+        }
+
+        /** Allocates 5 MB a second, and catches up after a delay. */
+        private static void work(long ms) throws InterruptedException {
+            long startNs = System.nanoTime();
+            for (long dueMs = 0; dueMs < ms; dueMs += 20) {
+                TimeUnit.NANOSECONDS.sleep(startNs + TimeUnit.MILLISECONDS.toNanos(dueMs) - System.nanoTime());
+                held[0] = new byte[100_000];
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void steadyWorkGetsNoExtraCollections(boolean beginsWhileShrinking, @TempDir Path directory) throws Exception {
+        String output = run(directory, "-Xmn256m", SteadyWork.class, String.valueOf(beginsWhileShrinking));
+
+        assertThat(output.substring(output.indexOf(WORKING))).doesNotContain("Periodic Collection");
+    }
+
     @ParameterizedTest
     @EnumSource
     void theHeapShrinksAfterABurst(Pending pending, @TempDir Path directory) throws Exception {
+        assertThat(run(directory, "-Xmn16m", Burst.class, pending.name())).contains("Periodic Collection");
+    }
+
+    /** Runs a program to its end, and returns its output with the log of its collections. */
+    private static String run(Path directory, String youngSize, Class<?> program, String argument) throws Exception {
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xms32m",
-                        "-Xmn16m",
+                        youngSize,
                         "-Xmx1g",
                         "-XX:+UseG1GC",
                         "-XX:+ExplicitGCInvokesConcurrent",
@@ -67,8 +123,8 @@ class UnusedHeapTest {
                         "-Xlog:gc",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Burst.class.getName(),
-                        pending.name())
+                        program.getName(),
+                        argument)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -79,6 +135,7 @@ class UnusedHeapTest {
             assertThat(process.exitValue())
                     .as("exit code after%n%s", collections)
                     .isZero();
+            return collections;
         } finally {
             process.destroyForcibly();
         }
