@@ -60,12 +60,14 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
     }
 
     private static PeerWork writes(int nodes, String workload, String what, int clients) {
-        boolean isFirst = workload.equals("config-publishes") && clients > 1;
+        // Concurrent writes share log entries, so the code for each entry is still cold when the single ones begin.
+        int firstWarmup = clients > 1 ? 10 + 10 * nodes : 30 * nodes;
+        int warmup = workload.equals("config-publishes") ? firstWarmup : 10;
         return new PeerWork(
                 nodes == 1 ? "durable" : "cluster",
                 nodes,
                 workload,
-                Plan.of(clients, 1, 1, 1, isFirst ? 10 + 10 * nodes : 10, 5, 1).oneAtATime(),
+                Plan.of(clients, 1, 1, 1, warmup, 5, 1).oneAtATime(),
                 List.of(new PeerFigure(what + ", " + clients + " at a time, 1/s", Figure.RATE, 1)));
     }
 
