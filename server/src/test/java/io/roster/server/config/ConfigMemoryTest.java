@@ -11,6 +11,7 @@ import io.roster.server.outcome.RegistryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,11 @@ class ConfigMemoryTest {
     @BeforeEach
     void create() {
         configs = new ConfigState(new ContentStore(directory), LIMITS.unused());
+    }
+
+    @AfterEach
+    void close() {
+        configs.contents().close();
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,11 @@ class ConfigStateTest {
     @BeforeEach
     void create() {
         configs = new ConfigState(new ContentStore(directory), Budget.unlimited());
+    }
+
+    @AfterEach
+    void close() {
+        configs.contents().close();
     }
 
     @Test
@@ -119,9 +125,10 @@ class ConfigStateTest {
         publish(LIMITS, "pending");
         configs.contents().close();
 
-        ContentStore withoutCache = new ContentStore(directory);
-        for (ConfigVersion version : entry(LIMITS).history()) {
-            assertThat(withoutCache.read(version.digest())).isNotEmpty();
+        try (ContentStore withoutCache = new ContentStore(directory)) {
+            for (ConfigVersion version : entry(LIMITS).history()) {
+                assertThat(withoutCache.read(version.digest())).isNotEmpty();
+            }
         }
         assertThat(texts(LIMITS)).containsExactly("pending", "second", "first");
     }
@@ -283,7 +290,9 @@ class ConfigStateTest {
 
     private String text(ConfigVersion version) throws IOException {
         configs.contents().close();
-        return new String(new ContentStore(directory).read(version.digest()), UTF_8);
+        try (ContentStore files = new ContentStore(directory)) {
+            return new String(files.read(version.digest()), UTF_8);
+        }
     }
 
     private void makeFilesOld(long days) throws IOException {

@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Every durable command is the same after it was written and read. */
@@ -89,6 +90,11 @@ class CommandMapperTest {
 
     private static final DurableCommand<?> SWAP =
             new DurableCommand.SwapOverride(SERVICE, KEY, AttributedOverride.NONE, AttributedOverride.NONE);
+
+    @AfterAll
+    static void closeContents() {
+        CONTENTS.close();
+    }
 
     @Test
     void aSwapOfAnOverrideNeedsVersion5() {

@@ -52,6 +52,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Restores records of snapshots and commands of the log with random errors: each has an effect that readers see, or a clear error. */
@@ -165,6 +166,11 @@ class DurableFuzzTest {
             assertThat(refusal.getMessage()).isNotBlank();
             return false;
         }
+    }
+
+    @AfterAll
+    static void closeContents() {
+        CONTENTS.discard();
     }
 
     @Test

@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** A restart at any moment leads to the same data, with or without a snapshot. */
@@ -117,6 +118,12 @@ class DurableStateTest {
                         .clearOverrides()
                         .addAllOverrides(overrides))
                 .build();
+    }
+
+    @AfterAll
+    static void closeContents() {
+        CONTENTS.close();
+        STORED_CONTENTS.discard();
     }
 
     @Test

@@ -113,7 +113,7 @@ class DurableStoreTest {
         var unusedPut = store.execute(
                 new NamespaceCommand.Put(new Namespace("dev", "Dev\ud83d", ""), DeclareService.Condition.ALWAYS));
 
-        DurableState restarted = new DurableState(DurableStore.contentsIn(folder));
+        DurableState restarted = new DurableState(store.configs().contents());
         restarted.apply(CommandBytes.parse(log.applyNext()), 1);
 
         assertThat(store.all()).hasSize(1).isEqualTo(restarted.namespaces());
@@ -134,7 +134,7 @@ class DurableStoreTest {
 
     @Test
     void aMemberShowsTheRecordsOfARestoredLogAsTheyArrive() throws Exception {
-        DurableState saved = new DurableState(DurableStore.contentsIn(folder));
+        DurableState saved = new DurableState(store.configs().contents());
         saved.services()
                 .apply(
                         new RegisterPersistentInstances(
@@ -175,13 +175,13 @@ class DurableStoreTest {
 
     @Test
     void afterARestoredBackupAnOutdatedChangeOfARoleIsRefused() throws Exception {
-        DurableState saved = new DurableState(DurableStore.contentsIn(folder));
+        DurableState saved = new DurableState(store.configs().contents());
         saved.apply(new AccountCommand.PutRole(new UserRole("ops", List.of(), 0)), 20);
         saved.save(folder.resolve("backup"));
         DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
         files.restore(folder.resolve("backup"), folder);
         files.backUp(folder, folder.resolve("restored"));
-        DurableState restored = new DurableState(DurableStore.contentsIn(folder));
+        DurableState restored = new DurableState(store.configs().contents());
         restored.load(folder.resolve("restored"));
         AccountCommand change = new AccountCommand.PutRole(
                 restored.accounts().roles().iterator().next());
@@ -330,7 +330,7 @@ class DurableStoreTest {
         assertThat(overrides()).containsExactly(new InstanceOverride(false, null, Map.of("note", "x")));
         assertThat(node.registry().settings(SERVICE).policy().sameZone()).isEqualTo(2);
 
-        DurableState restored = new DurableState(DurableStore.contentsIn(folder));
+        DurableState restored = new DurableState(store.configs().contents());
         store.state().records().forEachRemaining(restored::restore);
         assertThat(restored.digest()).isEqualTo(store.state().digest());
     }

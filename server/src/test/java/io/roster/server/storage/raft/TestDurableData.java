@@ -25,5 +25,7 @@ public final class TestDurableData {
 
     public void apply(StoredCommand command, long index) {
         state.apply(command, index);
+        // Leaves no write for after the test.
+        state.configs().contents().close();
     }
 }
