@@ -37,6 +37,15 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} cannot write its {{ $labels.kind }}; roster status shows the reason"
+      - alert: RosterConfigHistoryFull
+        expr: roster_problem{kind="config-history"} == 1
+        annotations:
+          summary: "{{ $labels.instance }} drops old versions of configurations early; roster status names the limit"
+      - alert: RosterDiskNearlyFull
+        expr: roster_problem{kind="disk-space"} == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} rejects publishes of configurations, because a data disk is nearly full"
       - alert: RosterAuditLogFailing
         expr: roster_problem{kind="audit-log"} == 1
         for: 1m

@@ -4,7 +4,6 @@ package io.roster.server;
 
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.admin.secrets.SecretKeyFile;
-import io.roster.server.config.HistoryLimits;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.AccountStore;
@@ -129,9 +128,7 @@ record ServerBase(
                 config.dataDirectory(),
                 node.registry(),
                 node.clients(),
-                new HistoryLimits(
-                        config.count(Setting.CONFIG_HISTORY_VERSIONS),
-                        TimeUnit.DAYS.toMillis(config.count(Setting.CONFIG_HISTORY_DAYS))),
+                config.configHistory(),
                 config.configMemory(),
                 (directory, applier) -> new UpgradeBackup(
                                 config.dataDirectory(),

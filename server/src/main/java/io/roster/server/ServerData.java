@@ -42,7 +42,7 @@ record ServerData(
             base.resources().add(store);
             journal = ChangeJournal.open(store, config.dataDirectory());
             store.log().startRestoring();
-            store.log().maintain(base.workers());
+            store.maintain(base.workers());
         } else {
             store = DurableStore.inMemory(node.registry(), node.clients());
             journal = ChangeJournal.open(store, null);
@@ -67,7 +67,7 @@ record ServerData(
 
     List<Problem> problems() {
         return Streams.concat(
-                        durable == null ? Stream.empty() : durable.log().problems(),
+                        durable == null ? Stream.empty() : durable.problems(),
                         Problem.Kind.REGISTRY_SNAPSHOT.because(saved.problem()),
                         Problem.Kind.AUDIT_LOG.because(audit.problem()))
                 .toList();

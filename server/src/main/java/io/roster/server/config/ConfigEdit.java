@@ -385,7 +385,7 @@ final class ConfigEdit {
     }
 
     private static ConfigEntry withLatest(ConfigEntry entry, ConfigVersion version, HistoryLimits limits) {
-        List<ConfigVersion> history = new ArrayList<>();
+        List<ConfigVersion> history = new ArrayList<>(entry.history().size() + 1);
         history.add(version);
         history.addAll(entry.history());
         return entry.withHistory(

@@ -3,6 +3,8 @@
 package io.roster.server.config;
 
 import io.roster.server.outcome.RegistryException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,33 +19,40 @@ record ConfigGrowth(String author, long bytes) {
     /** A restore writes a rollout and the history of its configuration as one command. */
     private static final int MAX_ROLLOUT_BYTES = 12 << 20;
 
-    /** The growth by a command; throws RESOURCE_EXHAUSTED if a rollout would be too large. */
-    static ConfigGrowth of(ConfigState state, ConfigCommand command, HistoryLimits limits) {
+    /**
+     * The growth by a command; throws RESOURCE_EXHAUSTED if a rollout would be too large.
+     *
+     * @param counted reduces an entry to the versions that count
+     */
+    static ConfigGrowth of(
+            ConfigState state, ConfigCommand command, HistoryLimits limits, UnaryOperator<ConfigEntry> counted) {
         if (command instanceof ConfigCommand.Batch batch) {
             return batch.commands().stream()
-                    .map(each -> of(state, each, limits))
+                    .map(each -> of(state, each, limits, counted))
                     .reduce(NONE, ConfigGrowth::plus);
         } else if (command instanceof ConfigCommand.Publish publish) {
-            ConfigVersion present = ConfigEdit.present(state.find(publish.key()), publish.gray());
-            ConfigAttributes attributes =
-                    (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes());
-            return ofVersion(
-                    state,
-                    publish.key(),
-                    publish.rule(),
-                    version(publish.gray(), attributes, publish.change()),
-                    limits);
+            return ofPublish(state, publish, limits, counted);
         } else if (command instanceof ConfigCommand.Rollback rollback) {
             ConfigEntry entry = state.find(rollback.key());
             ConfigVersion former = entry == null ? null : entry.version(rollback.toRevision());
             return former == null
                     ? NONE
                     : ofVersion(
-                            state, rollback.key(), null, version("", former.attributes(), rollback.change()), limits);
+                            state,
+                            rollback.key(),
+                            null,
+                            version("", former.attributes(), rollback.change()),
+                            limits,
+                            counted);
         } else if (command instanceof ConfigCommand.StartRollout start) {
             ConfigAttributes attributes = state.stableAttributes(start.key()).with(start.attributes());
             return ofVersion(
-                            state, start.key(), null, version(start.steps().gray(), attributes, start.change()), limits)
+                            state,
+                            start.key(),
+                            null,
+                            version(start.steps().gray(), attributes, start.change()),
+                            limits,
+                            counted)
                     .plus(ofProgress(state.find(start.key()), start.progress()));
         } else if (command instanceof ConfigCommand.UpdateRollout update && update.outcome() == null) {
             return ofProgress(state.find(update.key()), update.progress());
@@ -61,6 +70,31 @@ record ConfigGrowth(String author, long bytes) {
         return NONE;
     }
 
+    private static ConfigGrowth ofPublish(
+            ConfigState state,
+            ConfigCommand.Publish publish,
+            HistoryLimits limits,
+            UnaryOperator<ConfigEntry> counted) {
+        ConfigVersion present = ConfigEdit.present(state.find(publish.key()), publish.gray());
+        ConfigAttributes attributes =
+                (present == null ? ConfigAttributes.NONE : present.attributes()).with(publish.attributes());
+        Function<ContentDigest, ConfigGrowth> withContent = content -> ofVersion(
+                state,
+                publish.key(),
+                publish.rule(),
+                new ConfigVersion(Long.MAX_VALUE, publish.gray(), content, attributes, publish.change()),
+                limits,
+                counted);
+        ConfigGrowth growth = withContent.apply(ContentDigest.NONE);
+        // Unchanged content protects no earlier version. It is only hashed if that makes a difference.
+        return growth.bytes > 0
+                        && present != null
+                        && present.digest().length() == publish.content().length
+                        && present.digest().matches(publish.content())
+                ? withContent.apply(present.digest())
+                : growth;
+    }
+
     private ConfigGrowth plus(ConfigGrowth other) {
         return new ConfigGrowth(author.isEmpty() ? other.author : author, bytes + other.bytes);
     }
@@ -70,11 +104,18 @@ record ConfigGrowth(String author, long bytes) {
     }
 
     private static ConfigGrowth ofVersion(
-            ConfigState state, ConfigKey key, @Nullable GrayRule rule, ConfigVersion version, HistoryLimits limits) {
-        ConfigEntry entry = state.find(key);
+            ConfigState state,
+            ConfigKey key,
+            @Nullable GrayRule rule,
+            ConfigVersion version,
+            HistoryLimits limits,
+            UnaryOperator<ConfigEntry> counted) {
+        ConfigEntry present = state.find(key);
+        ConfigEntry entry = present == null ? null : counted.apply(present);
         ConfigEntry next =
                 ConfigEdit.next(entry == null ? ConfigEntry.empty(key, 0, false) : entry, rule, version, limits);
-        return new ConfigGrowth(version.change().account(), ConfigMemory.of(next) - ConfigMemory.of(entry));
+        return new ConfigGrowth(
+                version.change().account(), ConfigMemory.of(counted.apply(next)) - ConfigMemory.of(entry));
     }
 
     private static ConfigGrowth ofProgress(@Nullable ConfigEntry entry, Rollout.Progress next) {

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.server.core.model.Budget;
 import io.roster.server.text.Sentence;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigMemory {
 
     private static final long ENTRY = 150;
-    private static final long VERSION = 200;
+    private static final long RULE = 200;
 
     /** With room for a pause, which must be possible when the memory is full. */
     private static final long ROLLOUT = 2_000;
@@ -33,48 +34,32 @@ final class ConfigMemory {
     private ConfigMemory() {}
 
     /** Adds an entry to a budget or, with the sign -1, removes it. */
-    static void count(@Nullable ConfigEntry entry, int sign, Budget budget) {
-        if (entry == null) {
-            return;
-        }
+    static void count(ConfigEntry entry, int sign, Budget budget) {
+        forEachPart(entry, (author, bytes) -> budget.count(author, sign * bytes));
+    }
+
+    private static void forEachPart(ConfigEntry entry, ObjLongConsumer<String> part) {
         List<ConfigVersion> history = entry.history();
-        String author = history.get(0).change().account();
-        long bytes = ENTRY + CHARACTER * entry.key().dataId().length() + of(entry.ownership());
+        long ofEntry = ENTRY + CHARACTER * entry.key().dataId().length() + of(entry.ownership());
         for (int i = 0; i < history.size(); i++) {
-            String next = history.get(i).change().account();
-            if (!next.equals(author)) {
-                budget.count(author, sign * bytes);
-                author = next;
-                bytes = 0;
-            }
-            bytes += of(history, i);
+            part.accept(history.get(i).change().account(), HistorySize.memoryOf(history, i) + (i == 0 ? ofEntry : 0));
         }
-        budget.count(author, sign * bytes);
         for (GrayVersion gray : entry.grays()) {
-            budget.count(gray.version().change().account(), sign * of(gray.rule()));
+            part.accept(gray.version().change().account(), of(gray.rule()));
         }
         Rollout rollout = entry.rollout();
         if (rollout != null) {
-            budget.count(rollout.version().change().account(), sign * of(rollout));
+            part.accept(rollout.version().change().account(), of(rollout));
         }
     }
 
     /** The memory of an entry. */
     static long of(@Nullable ConfigEntry entry) {
-        Budget all = Budget.unlimited();
-        count(entry, 1, all);
-        return all.used();
-    }
-
-    /** The memory of a version. It shares its attributes with the version before if they are equal. */
-    private static long of(List<ConfigVersion> history, int index) {
-        ConfigVersion version = history.get(index);
-        boolean isShared = index + 1 < history.size()
-                && history.get(index + 1).attributes().equals(version.attributes());
-        return VERSION
-                + CHARACTER
-                        * (version.change().message().length()
-                                + (isShared ? 0 : version.attributes().length()));
+        long[] sum = {0};
+        if (entry != null) {
+            forEachPart(entry, (author, bytes) -> sum[0] += bytes);
+        }
+        return sum[0];
     }
 
     static long of(@Nullable Ownership ownership) {
@@ -142,6 +127,6 @@ final class ConfigMemory {
     private static long of(GrayRule rule) {
         long parts =
                 1 + rule.expression().chars().filter(letter -> letter == ',').count();
-        return VERSION + PART * parts + CHARACTER * rule.expression().length();
+        return RULE + PART * parts + CHARACTER * rule.expression().length();
     }
 }

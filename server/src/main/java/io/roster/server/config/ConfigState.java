@@ -34,9 +34,10 @@ public final class ConfigState {
     private final ConcurrentNavigableMap<ConfigKey, ConfigEntry> entries = new ConcurrentSkipListMap<>();
     private final ContentStore contents;
 
-    /** The memory of all entries. */
+    /** The memory of all entries without their old versions. */
     private final Budget memory;
 
+    private final OldVersions oldVersions = new OldVersions(entries);
     private final SharedValues shared = new SharedValues();
     private final ConfigQuotas quotas = new ConfigQuotas();
     private final RunningRollouts rollouts = new RunningRollouts();
@@ -240,7 +241,17 @@ public final class ConfigState {
                 .values();
     }
 
-    /** The memory of the configurations without their contents. Each version counts for its author. */
+    /** The versions that count toward the history budget instead of {@link #memory}. */
+    public OldVersions oldVersions() {
+        return oldVersions;
+    }
+
+    /** The memory of the configurations with all their versions, but without their contents. */
+    public long heldBytes() {
+        return memory.used() + oldVersions.size().memory();
+    }
+
+    /** The memory that quotas limit. Each {@linkplain ProtectedVersions protected version} counts for its author. */
     public Budget memory() {
         return memory;
     }
@@ -253,7 +264,7 @@ public final class ConfigState {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
      */
     public Budget.Reservation reserve(ConfigCommand command, HistoryLimits ofCommand) {
-        ConfigGrowth growth = ConfigGrowth.of(this, command, ofCommand);
+        ConfigGrowth growth = ConfigGrowth.of(this, command, ofCommand, ProtectedVersions::of);
         Budget.Reservation reserved = memory.reservation(growth.author());
         try {
             reserved.add(Math.max(0, growth.bytes()));
@@ -262,6 +273,17 @@ public final class ConfigState {
             throw full.retryAfter(0);
         }
         return reserved;
+    }
+
+    /** For a cluster that cannot apply a budget yet: throws RESOURCE_EXHAUSTED if old versions leave no memory. */
+    public void checkWithoutBudget(ConfigCommand command, HistoryLimits ofCommand) {
+        long growth = ConfigGrowth.of(this, command, ofCommand, entry -> entry).bytes();
+        if (growth > 0 && heldBytes() + growth > memory.max()) {
+            throw RegistryException.exhausted(
+                    "bytes of attributes, rules and history of configurations",
+                    memory.max(),
+                    "finish the upgrade of all members, or raise max-held-bytes");
+        }
     }
 
     /**
@@ -290,6 +312,10 @@ public final class ConfigState {
         }
         if (changedMs / EXPIRY_INTERVAL_MS != formerMs / EXPIRY_INTERVAL_MS) {
             expire(changedMs, ofCommand);
+        }
+        HistorySize budget = ofCommand.budget();
+        if (budget != null) {
+            oldVersions.dropBeyond(budget, this::put);
         }
         return visible;
     }
@@ -360,8 +386,13 @@ public final class ConfigState {
     }
 
     private void count(@Nullable ConfigEntry entry, int sign) {
-        ConfigMemory.count(entry, sign, memory);
-        long next = digest + (entry == null ? 0 : sign * entry.digest());
+        if (entry == null) {
+            return;
+        }
+        ConfigEntry kept = ProtectedVersions.of(entry);
+        ConfigMemory.count(kept, sign, memory);
+        oldVersions.count(entry, kept, sign);
+        long next = digest + sign * entry.digest();
         digest = next;
     }
 

@@ -134,6 +134,10 @@ final class ContentFiles {
         return new OldContents(filesBefore(nowMs - UNUSED_FILE_MS), packs.writtenBefore(nowMs - UNUSED_PACK_MS));
     }
 
+    OldContents all() {
+        return new OldContents(filesBefore(Long.MAX_VALUE), packs.writtenBefore(Long.MAX_VALUE));
+    }
+
     private Set<String> filesBefore(long wallClockMs) {
         if (!Files.isDirectory(directory)) {
             return Set.of();
@@ -151,7 +155,8 @@ final class ContentFiles {
         }
     }
 
-    void remove(OldContents unused) {
+    /** Waits for a file that is being written, because its draft may be among them. */
+    synchronized void remove(OldContents unused) {
         packs.remove(unused.packed());
         for (String name : unused.files()) {
             try {

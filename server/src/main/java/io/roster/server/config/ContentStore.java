@@ -344,6 +344,16 @@ public final class ContentStore implements AutoCloseable {
         return files.old();
     }
 
+    /** All contents that were written, for a disk that cannot wait until they are {@link #old}. */
+    public OldContents all() {
+        return files.all();
+    }
+
+    /** The size of the contents that still need room on the disk. */
+    public long unwrittenBytes() {
+        return unwrittenBytes.get();
+    }
+
     /** Removes contents. {@link #compact} frees the space of the small ones. */
     void remove(OldContents unused) {
         files.remove(unused);

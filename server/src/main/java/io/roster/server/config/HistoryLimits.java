@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many versions of one configuration are kept, and for how long. The one in force is always kept. Each command has its own
@@ -14,8 +15,13 @@ import java.util.stream.LongStream;
  *
  * @param keepsDeleted whether a deleted version ages from its deletion. Released servers count from its publication,
  *     so they drop an old content at the moment when it is deleted.
+ * @param budget for the {@link OldVersions} of all configurations together; null if there is none
  */
-public record HistoryLimits(int versions, long ageMs, boolean keepsDeleted) {
+public record HistoryLimits(
+        int versions,
+        long ageMs,
+        boolean keepsDeleted,
+        @Nullable HistorySize budget) {
 
     public static final HistoryLimits DEFAULT = new HistoryLimits(100, TimeUnit.DAYS.toMillis(30));
 
@@ -23,11 +29,15 @@ public record HistoryLimits(int versions, long ageMs, boolean keepsDeleted) {
     private static final long FOREVER_MS = Long.MAX_VALUE / 2;
 
     public HistoryLimits(int versions, long ageMs) {
-        this(versions, ageMs, false);
+        this(versions, ageMs, false, null);
     }
 
     public HistoryLimits keepingDeleted() {
-        return new HistoryLimits(versions, ageMs, true);
+        return new HistoryLimits(versions, ageMs, true, budget);
+    }
+
+    public HistoryLimits withBudget(@Nullable HistorySize next) {
+        return new HistoryLimits(versions, ageMs, keepsDeleted, next);
     }
 
     /**
@@ -36,7 +46,7 @@ public record HistoryLimits(int versions, long ageMs, boolean keepsDeleted) {
      */
     public HistoryLimits droppingOnlyBefore(long oldMs, ConfigCommand command) {
         long neededMs = timestamps(command).max().orElse(FOREVER_MS) - oldMs;
-        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted);
+        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted, budget);
     }
 
     private static LongStream timestamps(ConfigCommand command) {

@@ -46,7 +46,11 @@ public record Problem(Kind kind, String reason, String remedy) {
         MEMBER_UNREACHABLE("is not connected to all members", "start or reconnect them"),
         DATA_LOST(
                 "has lost its durable data",
-                "stop all servers, move a new directory durable aside, and put the old one back or run roster restore");
+                "stop all servers, move a new directory durable aside, and put the old one back or run roster restore"),
+        CONFIG_HISTORY(
+                "drops old versions of configurations early",
+                "give the history more room, or lower --config-history-versions or --config-history-days"),
+        DISK_SPACE("rejects publishes of configurations", "enlarge or free its disk; publishes resume by themselves");
 
         private final String summary;
         private final String remedy;

@@ -5,6 +5,8 @@ package io.roster.server.settings;
 import io.roster.server.client.EvictionRule;
 import io.roster.server.client.EvictionRule.Cause;
 import io.roster.server.client.PrincipalQuota;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistorySize;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HeartbeatLimits;
@@ -26,6 +28,7 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +107,15 @@ public final class ServerConfig {
         return held > 0 ? held : Runtime.getRuntime().maxMemory() / 5;
     }
 
+    /** How long the history of configurations is. The server's memory and disk may lower the budget. */
+    public HistoryLimits configHistory() {
+        long bytes = values.number(Setting.CONFIG_HISTORY_BYTES);
+        return new HistoryLimits(
+                        count(Setting.CONFIG_HISTORY_VERSIONS),
+                        TimeUnit.DAYS.toMillis(count(Setting.CONFIG_HISTORY_DAYS)))
+                .withBudget(bytes == 0 ? null : new HistorySize(bytes, bytes));
+    }
+
     /** The limits for the memory of configurations without their contents; nothing is counted yet. */
     public Budget configMemory() {
         return new Budget(
@@ -111,7 +123,7 @@ public final class ServerConfig {
                 heldBytes(),
                 // Without users, an author is only a name that a request gives.
                 values.text(Setting.USERS).isEmpty() ? 1 : values.share(Setting.PRINCIPAL_SHARE),
-                "shorten them, lower config-history-versions, or raise max-held-bytes");
+                "shorten them, or raise max-held-bytes");
     }
 
     /** The limits for the memory of what clients listen to; nothing is counted yet. */

@@ -163,6 +163,12 @@ public enum Setting {
             "How many versions of each configuration are kept. The current version is always kept."),
     CONFIG_HISTORY_DAYS(
             Group.SERVER, "30", ValueType.days(1, 3_650), "How many days earlier versions of configurations are kept."),
+    CONFIG_HISTORY_BYTES(
+            Group.SERVER,
+            "0",
+            ValueType.bytes(0, Long.MAX_VALUE),
+            "Maximum size of the old versions of all configurations, with their content. Beyond it, the oldest"
+                    + " versions of the largest histories are dropped. 0: only the disk and max-held-bytes limit it."),
     NACOS_SINGLE_KIND(
             Group.SERVER,
             "true",
@@ -313,8 +319,8 @@ public enum Setting {
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum estimated memory for the attributes, rules and history of all configurations, without"
-                    + " their content. Long polls, watches and xDS subscriptions may use half as much in addition. 0:"
-                    + " a fifth of the heap."),
+                    + " their content. At this limit, old versions are dropped. Long polls, watches and xDS"
+                    + " subscriptions may use half as much in addition. 0: a fifth of the heap."),
     PRINCIPAL_SHARE(
             Group.REGISTRY_LIMITS,
             "0.5",

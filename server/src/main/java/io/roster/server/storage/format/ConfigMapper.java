@@ -30,6 +30,7 @@ import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistorySize;
 import io.roster.server.config.Ownership;
 import java.util.List;
 import java.util.Optional;
@@ -98,17 +99,25 @@ public final class ConfigMapper {
 
     /** A command with the limits of the history after it. */
     public static StoredConfigCommand stored(ConfigCommand command, HistoryLimits limits) {
-        return stored(command).toBuilder()
-                .setMaxVersions(limits.versions())
+        StoredConfigCommand.Builder stored = stored(command).toBuilder();
+        HistorySize budget = limits.budget();
+        if (budget != null) {
+            stored.getBudgetBuilder().setMemory(budget.memory()).setDisk(budget.disk());
+        }
+        return stored.setMaxVersions(limits.versions())
                 .setMaxAgeMs(limits.ageMs())
                 .setKeepsDeleted(limits.keepsDeleted())
                 .build();
     }
 
     public static HistoryLimits limits(StoredConfigCommand stored) {
+        HistorySize budget = stored.hasBudget()
+                ? new HistorySize(
+                        stored.getBudget().getMemory(), stored.getBudget().getDisk())
+                : null;
         return stored.getMaxVersions() == 0
                 ? HistoryLimits.DEFAULT
-                : new HistoryLimits(stored.getMaxVersions(), stored.getMaxAgeMs(), stored.getKeepsDeleted());
+                : new HistoryLimits(stored.getMaxVersions(), stored.getMaxAgeMs(), stored.getKeepsDeleted(), budget);
     }
 
     private static StoredConfigCommand stored(ConfigCommand command) {

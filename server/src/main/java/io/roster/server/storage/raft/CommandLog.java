@@ -64,6 +64,22 @@ public interface CommandLog extends AutoCloseable {
     /** The state of the log; its problem is empty. */
     DurableLogView view();
 
+    /** The same number as in {@link #view}, but cheap enough for each command. */
+    default int clusterVersion() {
+        return view().clusterVersion();
+    }
+
+    /** The last {@link Applier#diskCapacity} of each other member; {@code Long.MAX_VALUE} for one that has told none. */
+    default List<Long> otherDiskCapacities() {
+        return List.of();
+    }
+
+    /** Waits for a snapshot that is being written, and deletes the snapshots and entries before the newest one. */
+    default void dropReplacedFiles() throws IOException {}
+
+    /** Writes a snapshot now, unless the newest one has all commands. Blocks. */
+    default void takeSnapshot() throws IOException {}
+
     /** What fails in the background. */
     default Stream<Problem> problems() {
         return Stream.empty();
@@ -135,6 +151,11 @@ public interface CommandLog extends AutoCloseable {
         /** Whether none of the commands until now has users' data; see {@link UnusedLog}. Any thread. */
         default boolean isUnused() {
             return false;
+        }
+
+        /** The disk space that this server's durable data has or can still get; 0 if it is unknown. Any thread. */
+        default long diskCapacity() {
+            return 0;
         }
 
         /** A digest of the effect of all commands until now. Called between two commands. */

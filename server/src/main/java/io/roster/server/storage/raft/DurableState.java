@@ -334,7 +334,8 @@ final class DurableState implements DurableData {
         List<Record> ofCluster = members.getRevision() == 0
                 ? List.of()
                 : List.of(Record.newBuilder().setMembers(members).build());
-        return snapshot(Iterators.concat(records(), requests.records().iterator(), ofCluster.iterator()));
+        Iterator<Record> all = Iterators.concat(records(), requests.records().iterator(), ofCluster.iterator());
+        return file -> snapshot(DataDisk.leavingRoom(file, all)).writeTo(file);
     }
 
     private static CommandLog.Snapshot snapshot(Iterator<Record> records) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
@@ -22,6 +23,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.loop.ServerClock;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
@@ -32,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +64,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final ContentStore contents;
     private final LogApplier applier;
     private final LocalLog log;
+    private final HistoryBudget budget;
+    private final DiskReserve reserve;
 
     /**
      * @param data the data directory of the server
@@ -78,20 +83,33 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             CommandLog.Opener opener,
             DurableFiles.Reader reader,
             Workers workers) {
+        this(new DataDisk(data), registry, clients, configHistory, configMemory, opener, reader, workers);
+    }
+
+    DurableStore(
+            DataDisk disk,
+            Registry registry,
+            ClientManager clients,
+            HistoryLimits configHistory,
+            Budget configMemory,
+            CommandLog.Opener opener,
+            DurableFiles.Reader reader,
+            Workers workers) {
         this(
-                data,
+                disk,
                 new RegistryUpdater(registry, clients),
                 configHistory,
                 configMemory,
                 opener,
-                LoggedContents.storeIn(new ContentStore(data.resolve(CONTENTS), workers), data, reader),
+                LoggedContents.storeIn(
+                        new ContentStore(disk.directory().resolve(CONTENTS), workers), disk.directory(), reader),
                 true);
     }
 
     /** A store for settings and overrides that uses neither threads nor files. */
     public static DurableStore inMemory(Registry registry, ClientManager clients) {
         return new DurableStore(
-                Path.of(""),
+                new DataDisk(Path.of("")),
                 new RegistryUpdater(registry, clients),
                 HistoryLimits.DEFAULT,
                 Budget.unlimited(),
@@ -101,7 +119,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     }
 
     private DurableStore(
-            Path data,
+            DataDisk disk,
             RegistryUpdater registry,
             HistoryLimits configHistory,
             Budget configMemory,
@@ -125,8 +143,12 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 registry,
                 listeners,
                 commands,
-                waiting);
-        this.log = new LocalLog(data, isOnDisk, opener, commands, applier, waiting);
+                waiting,
+                disk);
+        this.budget = new HistoryBudget(configHistory.budget(), applier::state, commands);
+        this.reserve =
+                new DiskReserve(disk, applier, commands, budget, () -> write(new ConfigCommand.Batch(List.of()), 0));
+        this.log = new LocalLog(disk.directory(), isOnDisk, opener, commands, applier, waiting);
     }
 
     /** The directory of the log in a data directory. */
@@ -156,6 +178,24 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     @Override
     public boolean hasStartedEmpty() {
         return log.hasStartedEmpty();
+    }
+
+    /** Starts the periodic checks of the log and its disk. They run until the workers close. */
+    public void maintain(Workers workers) {
+        log.maintain(workers);
+        reserve.start(workers);
+    }
+
+    /** Tests use it to let seconds pass. */
+    DiskReserve reserve() {
+        return reserve;
+    }
+
+    /** The current problems of the Raft log, its disk and the history of configurations. */
+    public Stream<Problem> problems() {
+        List<Problem> ofLog = log.problems().toList();
+        boolean hasDiskFailed = ofLog.stream().anyMatch(each -> each.kind() == Problem.Kind.DISK);
+        return Streams.concat(ofLog.stream(), hasDiskFailed ? Stream.empty() : reserve.problems(), budget.problems());
     }
 
     /** The state of the log. */
@@ -296,11 +336,16 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public CompletableFuture<Long> execute(ConfigCommand command, long requestKey) {
+        return reserve.whenRoom(command, () -> write(command, requestKey));
+    }
+
+    private CompletableFuture<Long> write(ConfigCommand command, long requestKey) {
         HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
         HistoryLimits limits = configs().mayDropDeleted(command) ? aged.keepingDeleted() : aged;
 
         Budget.Reservation reserved;
         try {
+            limits = budget.addTo(limits, command);
             reserved = configs().reserve(command, limits);
         } catch (RegistryException refusal) {
             return CompletableFuture.failedFuture(refusal);

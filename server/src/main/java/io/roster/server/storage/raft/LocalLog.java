@@ -153,7 +153,7 @@ public final class LocalLog {
      * Starts the periodic tasks that time out waiting commands, reopen a failed log and record that durable data
      * exists. They run until the workers close.
      */
-    public void maintain(Workers workers) {
+    void maintain(Workers workers) {
         Lane lane = workers.open(UPKEEP);
         lane.every(1_000, waiting::onSecond);
         lane.every(REOPEN_MS, commands::reopenIfFailed);

@@ -4,7 +4,6 @@ package io.roster.server.storage.raft;
 
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
-import io.roster.server.config.ContentStore;
 import io.roster.server.config.OldContents;
 import io.roster.server.core.model.Drain;
 import io.roster.server.outcome.Outcome;
@@ -38,6 +37,7 @@ final class LogApplier implements CommandLog.Applier {
     private final ChangeListeners listeners;
     private final ReopeningLog commands;
     private final WaitingCommands waiting;
+    private final DataDisk disk;
     private volatile LogListener logListener = LogListener.NONE;
     private volatile DurableState state;
 
@@ -63,7 +63,9 @@ final class LogApplier implements CommandLog.Applier {
             RegistryUpdater registry,
             ChangeListeners listeners,
             ReopeningLog commands,
-            WaitingCommands waiting) {
+            WaitingCommands waiting,
+            DataDisk disk) {
+        this.disk = disk;
         this.newState = newState;
         this.registry = registry;
         this.listeners = listeners;
@@ -97,6 +99,11 @@ final class LogApplier implements CommandLog.Applier {
     public boolean isUnused() {
         DurableState opening = restored;
         return (opening == null ? state : opening).isUnused();
+    }
+
+    @Override
+    public long diskCapacity() {
+        return disk.capacity();
     }
 
     CompletableFuture<Long> drainRevision() {
@@ -229,17 +236,25 @@ final class LogApplier implements CommandLog.Applier {
             return;
         }
         nextRemovalNs = System.nanoTime() + REMOVAL_INTERVAL_NS;
-        ContentStore contents = state.configs().contents();
-        OldContents old = contents.old();
+        removeUnused(state.configs().contents().old());
+    }
+
+    /** Removes all unused contents, however new they are. Never completes if the server is stopping. */
+    CompletableFuture<Void> removeUnusedContentsNow() {
+        return CompletableFuture.runAsync(
+                () -> removeUnused(state.configs().contents().all()), commands::runWhileOpen);
+    }
+
+    private void removeUnused(OldContents old) {
         if (old.isEmpty()) {
             return;
         }
         synchronized (this) {
-            if (openBackups.get() == 0) {
+            if (openBackups.get() == 0 && unwrittenSnapshots.get() == 0) {
                 state.configs().removeUnusedContents(old);
             }
         }
-        contents.compact();
+        state.configs().contents().compact();
     }
 
     @Override

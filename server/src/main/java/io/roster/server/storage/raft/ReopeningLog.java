@@ -171,7 +171,8 @@ final class ReopeningLog implements AutoCloseable {
     }
 
     /** Null while the log is being opened, and if that has failed. */
-    private @Nullable CommandLog lastOpened() {
+    @Nullable
+    CommandLog lastOpened() {
         CompletableFuture<CommandLog> log = present();
         return log == null || !log.isDone() || log.isCompletedExceptionally() ? null : log.join();
     }

@@ -37,10 +37,10 @@ final class WaitingCommands {
     private static final Logger log = Loggers.of(WaitingCommands.class);
 
     /** Commands that wait for the disk. Ratis accepts 4,096 and refuses further ones without saying why. */
-    private static final int MAX_WAITING = 4_000;
+    static final int MAX_WAITING = 4_000;
 
     /** A command stays in memory even if its caller has left, and with that the budget of requests. */
-    private static final long MAX_WAITING_BYTES = Math.max(
+    static final long MAX_WAITING_BYTES = Math.max(
             CommandLog.MAX_COMMAND_BYTES,
             Math.min(48L << 20, Runtime.getRuntime().maxMemory() / 12));
 
@@ -100,9 +100,7 @@ final class WaitingCommands {
      */
     CompletableFuture<Outcome<@Nullable Object>> write(long number, byte[] command) {
         if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
-            return CompletableFuture.failedFuture(RegistryException.exhausted(
-                            "too many changes are waiting for the disk; try again in " + RETRY_MS + " ms")
-                    .retryAfter(RETRY_MS));
+            return CompletableFuture.failedFuture(tooMany());
         }
         CompletableFuture<Outcome<@Nullable Object>> request = new CompletableFuture<>();
         all.put(number, request);
@@ -127,6 +125,12 @@ final class WaitingCommands {
             }
         });
         return request;
+    }
+
+    static RegistryException tooMany() {
+        return RegistryException.exhausted(
+                        "too many changes are waiting for the disk; try again in " + RETRY_MS + " ms")
+                .retryAfter(RETRY_MS);
     }
 
     private void onFailure(long number, Throwable failure) {

@@ -72,6 +72,14 @@ class ProblemsTest extends Sites {
     }
 
     @Test
+    void versionsThatAreDroppedEarlyAreShown() throws IOException {
+        Site site = site("one", Map.of(Setting.CONFIG_HISTORY_BYTES, 1));
+        List.of("a", "b", "c").forEach(content -> site.publish("orders", content));
+
+        awaitProblem(site, "has used up config-history-bytes", "roster_problem{kind=\"config-history\"}");
+    }
+
+    @Test
     void persistentInstancesAreNoClients() throws IOException {
         Site site = site("one");
         site.register("db", Site.persistent(1));

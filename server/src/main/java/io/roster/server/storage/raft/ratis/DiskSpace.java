@@ -13,6 +13,11 @@ final class DiskSpace {
 
     private DiskSpace() {}
 
+    /** Whether the longest entry would not fit. */
+    static boolean isLow(Path directory) {
+        return directory.toFile().getUsableSpace() < SPARE_BYTES + 2L * LogSettings.MAX_ENTRY_BYTES;
+    }
+
     /** Checks that an entry fits. Twice: the content of a configuration is also written to a file of its own. */
     static void check(Path directory, int entryBytes) throws IOException {
         long needed = SPARE_BYTES + 2L * entryBytes;

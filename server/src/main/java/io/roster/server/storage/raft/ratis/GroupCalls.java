@@ -112,6 +112,7 @@ final class GroupCalls implements LogPeers.Handler {
                 CompletableFuture.completedFuture(LogAnswer.newBuilder()
                         .setStatus(election.addTo(group.status(machine.digests()).toBuilder())
                                 .setCommonVersion(copies.commonVersion())
+                                .setDiskCapacity(machine.diskCapacity())
                                 .setCannotLead(!withdrawal.reason().isEmpty())
                                 .setAppending(writing.availablePermits() == 0)
                                 .addAllSilent(

@@ -64,7 +64,7 @@ final class LogFiles {
     private @Nullable LogSegment torn;
     private @Nullable String doubt;
 
-    /** An object serves one call of {@link #prepare} or {@link #read}. */
+    /** An object serves one call of {@link #prepare}, {@link #read} or {@link #dropSnapshotsBefore}. */
     LogFiles(Path directory) throws IOException {
         Path group = directory.resolve(RatisLog.GROUP.getUuid().toString());
         this.directory = directory;
@@ -123,6 +123,20 @@ final class LogFiles {
         // Ratis receives the snapshots of a leader there.
         Leftovers.delete(snapshots.resolveSibling("tmp"), "*");
         return snapshot;
+    }
+
+    /** Deletes the snapshots before an index that a later, intact one replaces. They only help if that gets damaged. */
+    void dropSnapshotsBefore(long index) throws IOException {
+        List<Numbered> all = list(snapshots, SNAPSHOT);
+        if (all.size() < 2 || findSnapshot(file -> {}) == null) {
+            return;
+        }
+        for (Numbered snapshot : all) {
+            if (snapshot.index() < Math.min(index, intactSnapshot)) {
+                Files.deleteIfExists(Path.of(snapshot.path() + CHECKSUM));
+                Files.deleteIfExists(snapshot.path());
+            }
+        }
     }
 
     /** Ratis ignores all snapshots if it cannot read the checksum file of any. The newest one is written again. */

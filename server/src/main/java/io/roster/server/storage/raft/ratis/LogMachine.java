@@ -86,6 +86,17 @@ final class LogMachine extends BaseStateMachine {
         LogEntries.check(applier, entries);
     }
 
+    /** See {@link CommandLog.Applier#diskCapacity}. */
+    long diskCapacity() {
+        return applier.diskCapacity();
+    }
+
+    /** The next call of {@link #takeSnapshot} begins one, however short the log is. */
+    void makeSnapshotDue() {
+        bytesSinceSnapshot.set(0);
+        isSnapshotDue = true;
+    }
+
     /** The digests of the data. */
     AppliedDigests digests() {
         return digests;

@@ -47,6 +47,9 @@ final class OtherCopies {
     /** The members that answer. */
     private final Map<String, LogStatus> statuses = new ConcurrentHashMap<>();
 
+    /** Also of the members that are down, because the data must fit when they return. */
+    private final Map<String, Long> diskCapacities = new ConcurrentHashMap<>();
+
     private volatile int common;
 
     /** The members that have other data after the same entry. */
@@ -72,6 +75,7 @@ final class OtherCopies {
     /** Asks the other members. Returns at once. */
     void ask() {
         statuses.keySet().retainAll(peers.others());
+        diskCapacities.keySet().retainAll(peers.others());
         differing.retainAll(peers.others());
         if (peers.size() == 1) {
             // A server that is added later must not hold up writes until it runs.
@@ -84,6 +88,9 @@ final class OtherCopies {
             var unused = peers.call(member, question, TIMEOUT_MS).whenComplete((answer, failure) -> {
                 if (failure == null) {
                     statuses.put(member, answer.getStatus());
+                    if (answer.getStatus().getDiskCapacity() > 0) {
+                        diskCapacities.put(member, answer.getStatus().getDiskCapacity());
+                    }
                     noteCommonVersion();
                 } else {
                     statuses.remove(member);
@@ -162,6 +169,13 @@ final class OtherCopies {
                 .map(statuses::get)
                 .mapToInt(status -> status == null ? common : status.getVersion())
                 .reduce(lowest, Math::min);
+    }
+
+    /** One for each other member; {@code Long.MAX_VALUE} if it has told none. */
+    List<Long> diskCapacities() {
+        return peers.others().stream()
+                .map(member -> diskCapacities.getOrDefault(member, Long.MAX_VALUE))
+                .toList();
     }
 
     /** What the members that answer have said last. */

@@ -45,6 +45,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -171,6 +172,9 @@ public final class RatisLog implements CommandLog {
         CommitMark mark = null;
         RatisLog opened = null;
         try {
+            if (DiskSpace.isLow(directory)) {
+                new LogFiles(directory).dropSnapshotsBefore(Long.MAX_VALUE);
+            }
             Path snapshot = new LogFiles(directory).prepare();
             if (snapshot != null) {
                 prepareChecksum(snapshot.toFile(), peers);
@@ -333,8 +337,58 @@ public final class RatisLog implements CommandLog {
 
     /** Lets Ratis call {@link LogMachine#takeSnapshot}. */
     private void requestSnapshot() {
-        var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+        var unused = snapshotRequest();
+    }
+
+    private CompletableFuture<?> snapshotRequest() {
+        return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 ClientId.randomId(), server.getId(), GROUP, CallId.getAndIncrement(), SNAPSHOT_TIMEOUT_MS, 1));
+    }
+
+    @Override
+    public void takeSnapshot() throws IOException {
+        if (isUsable()) {
+            machine.awaitSnapshot();
+            machine.makeSnapshotDue();
+            Threads.await(snapshotRequest(), "requesting a snapshot");
+            machine.awaitSnapshot();
+        }
+    }
+
+    @Override
+    public void dropReplacedFiles() throws IOException {
+        // The snapshot that is being written may need this space.
+        dropBeforeSnapshot();
+        machine.awaitSnapshot();
+        dropBeforeSnapshot();
+    }
+
+    /** Ratis keeps two snapshots, and deletes nothing unless another command follows a snapshot. */
+    private void dropBeforeSnapshot() throws IOException {
+        SnapshotInfo newest = machine.getLatestSnapshot();
+        if (newest == null) {
+            return;
+        }
+        new LogFiles(directory).dropSnapshotsBefore(newest.getIndex());
+        if (isUsable()) {
+            Threads.await(
+                    server.getDivision(GROUP)
+                            .getRaftLog()
+                            .purge(newest.getIndex())
+                            .copy()
+                            .orTimeout(SNAPSHOT_TIMEOUT_MS, TimeUnit.MILLISECONDS),
+                    "shortening the Raft log");
+        }
+    }
+
+    @Override
+    public int clusterVersion() {
+        return copies.clusterVersion();
+    }
+
+    @Override
+    public List<Long> otherDiskCapacities() {
+        return copies.diskCapacities();
     }
 
     @Override

@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import io.roster.proto.storage.v1.StoredConfigCommand;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigState;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistorySize;
+import io.roster.server.config.OldVersions;
+import io.roster.server.outcome.Problem;
+import io.roster.server.storage.format.FormatVersions;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the commands of this server their budget for {@link OldVersions}: what the other data leaves of its memory for
+ * configurations, and of the smallest disk in the cluster. Thread: any; one at a time calls {@link #onSecond}.
+ */
+final class HistoryBudget {
+
+    /** If other files fill a disk, dropping less than this would lose the history and gain nothing. */
+    private static final long MIN_DISK_BYTES = 4L << 20;
+
+    private static final int SHOWN_SECONDS = 3_600;
+
+    private final @Nullable HistorySize configured;
+    private final Supplier<DurableState> state;
+    private final ReopeningLog commands;
+
+    /** What the smallest disk has for configurations. */
+    private volatile long diskBytes = Long.MAX_VALUE;
+
+    private volatile String problem = "";
+    private OldVersions.Drops seen = OldVersions.Drops.NONE;
+    private long quietSeconds;
+
+    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state, ReopeningLog commands) {
+        this.configured = configured;
+        this.state = state;
+        this.commands = commands;
+    }
+
+    void onDiskMeasured(long forConfigs) {
+        diskBytes = forConfigs;
+    }
+
+    /**
+     * The limits with the budget. It is left out while it is far away, so that the command needs no newer format than
+     * its effect does.
+     *
+     * @throws io.roster.server.outcome.RegistryException if the memory is full and a member cannot apply a budget
+     */
+    HistoryLimits addTo(HistoryLimits limits, ConfigCommand command) {
+        ConfigState configs = state.get().configs();
+        HistorySize budget = of(configs);
+        if (configured == null
+                && !configs.oldVersions().size().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
+            return limits;
+        } else if (isKnownToAll()) {
+            return limits.withBudget(budget);
+        }
+        configs.checkWithoutBudget(command, limits);
+        return limits.withBudget(null);
+    }
+
+    /** Whether any command about configurations would drop versions now. */
+    boolean isExceeded() {
+        ConfigState configs = state.get().configs();
+        return configs.oldVersions().size().exceeds(of(configs)) && isKnownToAll();
+    }
+
+    private HistorySize of(ConfigState configs) {
+        long memory = Math.max(
+                0,
+                configs.memory().max() - configs.oldVersions().protectedSize().memory());
+        long disk = Math.max(
+                MIN_DISK_BYTES,
+                diskBytes - configs.oldVersions().protectedSize().disk());
+        return configured == null
+                ? new HistorySize(memory, disk)
+                : new HistorySize(Math.min(memory, configured.memory()), Math.min(disk, configured.disk()));
+    }
+
+    private boolean isKnownToAll() {
+        CommandLog log = commands.lastOpened();
+        return log != null
+                && log.clusterVersion()
+                        >= FormatVersions.KNOWN.of(StoredConfigCommand.getDescriptor()
+                                .findFieldByNumber(StoredConfigCommand.BUDGET_FIELD_NUMBER));
+    }
+
+    void onSecond() {
+        ConfigState configs = state.get().configs();
+        OldVersions.Drops drops = configs.oldVersions().drops();
+        if (drops.forMemory() > seen.forMemory()) {
+            report("the memory that max-held-bytes allows");
+        } else if (drops.forDisk() > seen.forDisk()) {
+            report(
+                    configured != null && configured.disk() == of(configs).disk()
+                            ? "config-history-bytes"
+                            : "its share of the smallest data disk");
+        } else if (++quietSeconds >= SHOWN_SECONDS) {
+            problem = "";
+        }
+        seen = drops;
+    }
+
+    private void report(String limit) {
+        problem = "in the last hour, the history has used up " + limit;
+        quietSeconds = 0;
+    }
+
+    Stream<Problem> problems() {
+        return Problem.Kind.CONFIG_HISTORY.because(problem);
+    }
+}

@@ -1,0 +1,249 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.server.config.ConfigAttributes;
+import io.roster.server.config.ConfigChange;
+import io.roster.server.config.ConfigCommand;
+import io.roster.server.config.ConfigKey;
+import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.ContentStore;
+import io.roster.server.config.HistoryLimits;
+import io.roster.server.core.model.Budget;
+import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.Problem;
+import io.roster.server.storage.raft.ratis.RatisLog;
+import io.roster.server.worker.Workers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store with little memory or a small disk. The files are real; only the size of their disk is made up. */
+class HistoryBudgetTest {
+
+    private static final int MIB = 1 << 20;
+
+    private final TestNode node = TestNode.withOneLoop();
+    private final Workers workers = new Workers();
+
+    @TempDir
+    private Path folder;
+
+    private volatile long diskSize = 1L << 40;
+    private volatile int versionOfCluster = 6;
+    private volatile List<Long> otherDisks = List.of();
+    private @Nullable DurableStore opened;
+    private volatile @Nullable CommandLog log;
+
+    @AfterEach
+    void close() throws IOException {
+        workers.close();
+        store().close();
+    }
+
+    @Test
+    void historyUsesUpNeitherTheMemoryNorItsAuthorsQuota() throws IOException {
+        open(20_000, (directory, applier) -> new MemberLog(applier));
+        long first = publish("orders", 3);
+        publish("orders", 3);
+        for (int i = 0; i < 500; i++) {
+            publish("c" + i % 10, 3);
+        }
+        store().execute(new ConfigCommand.Rollback(key("orders"), first, ConfigCommand.Condition.NONE, change()))
+                .join();
+
+        assertThat(store().configs().heldBytes()).isBetween(19_000L, 20_000L);
+        assertThat(versions("orders")).isEqualTo(3);
+        assertThat(problemsAfter(1)).singleElement().asString().contains("CONFIG_HISTORY", "max-held-bytes");
+        assertThat(problemsAfter(3_600)).isEmpty();
+    }
+
+    @Test
+    void theBudgetBeginsWhenAllMembersKnowIt() throws IOException {
+        versionOfCluster = 5;
+        open(10_000, (directory, applier) -> new MemberLog(applier));
+        assertThatThrownBy(() -> IntStream.range(0, 99).forEach(i -> publish("a", 3)))
+                .hasMessageContaining("finish the upgrade");
+        assertThat(versions("a")).isEqualTo(49);
+
+        versionOfCluster = 6;
+        publish("a", 3);
+
+        assertThat(versions("a")).isBetween(45, 49);
+    }
+
+    @Test
+    void theSmallestDiskLimitsTheHistoryAndThoseOfAQuorumLimitPublishes() throws IOException {
+        otherDisks = List.of(Long.MAX_VALUE, 16L * MIB);
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        IntStream.range(0, 7).forEach(i -> publish("a", MIB));
+        assertThat(versions("a")).isEqualTo(5);
+
+        otherDisks = List.of(8L * MIB, 8L * MIB);
+        assertThat(problemsAfter(1)).extracting(Problem::kind).contains(Problem.Kind.DISK_SPACE);
+        assertThatThrownBy(() -> publish("b", 3)).hasMessageContaining("other members are full");
+    }
+
+    @Test
+    @Tag("server")
+    @Tag("gate")
+    void aFullDiskIsFreedWithoutAPublish() throws IOException {
+        open(MIB, RatisLog::open);
+        IntStream.range(0, 20).forEach(i -> publish("a", MIB));
+        store().configs().contents().close();
+        assertThat(versions("a")).isEqualTo(20);
+
+        Objects.requireNonNull(log).dropReplacedFiles();
+        diskSize = used() + 3 * MIB;
+        assertThat(problemsAfter(1)).extracting(Problem::kind).containsExactly(Problem.Kind.CONFIG_HISTORY);
+        assertThat(used()).isLessThan(diskSize - 10 * MIB);
+
+        publish("a", MIB);
+        try (ContentStore files = DurableStore.contentsIn(folder)) {
+            store().configs().contents().close();
+            for (ConfigVersion version : history("a")) {
+                assertThat(files.read(version.digest())).hasSize(MIB);
+            }
+        }
+    }
+
+    @Test
+    @Tag("server")
+    @Tag("gate")
+    void otherChangesWorkWhenPublishesNoLongerFit() throws IOException {
+        diskSize = 12 * MIB;
+        open(MIB, RatisLog::open);
+        assertThatThrownBy(() -> IntStream.range(0, 12).forEach(i -> publish("c" + i, MIB)))
+                .hasMessageContaining("is full");
+        diskSize = 9 * MIB;
+        assertThat(problemsAfter(1)).extracting(Problem::kind).containsExactly(Problem.Kind.DISK_SPACE);
+
+        store().execute(new ConfigCommand.Remove(key("c0"), "", ConfigCommand.Condition.NONE, change()))
+                .join();
+        store().execute(new ConfigCommand.Rollback(key("c0"), 1, ConfigCommand.Condition.NONE, change()))
+                .join();
+
+        diskSize = 64 * MIB;
+        publish("more", MIB);
+        assertThat(problemsAfter(1)).isEmpty();
+    }
+
+    private void open(long memory, CommandLog.Opener opener) throws IOException {
+        opened = new DurableStore(
+                new DataDisk(folder, () -> diskSize - used()),
+                node.registry(),
+                node.clients(),
+                HistoryLimits.DEFAULT,
+                new Budget("bytes", memory, 0.5, ""),
+                (directory, applier) -> {
+                    CommandLog next = opener.open(directory, applier);
+                    log = next;
+                    return next;
+                },
+                RatisLog::read,
+                workers);
+        store().log().openForOthers();
+        store().log().awaitRestored();
+        store().maintain(workers);
+    }
+
+    private DurableStore store() {
+        return Objects.requireNonNull(opened);
+    }
+
+    private long used() {
+        return DataDisk.sizeOf(folder.toFile());
+    }
+
+    private List<Problem> problemsAfter(int seconds) {
+        IntStream.range(0, seconds).forEach(i -> store().reserve().onSecond());
+        return store().problems().toList();
+    }
+
+    private long publish(String name, int length) {
+        byte[] content =
+                Arrays.copyOf(Long.toString(store().configs().revision()).getBytes(UTF_8), length);
+        return store().execute(new ConfigCommand.Publish(
+                        key(name),
+                        "",
+                        null,
+                        content,
+                        ConfigAttributes.Patch.NONE,
+                        ConfigCommand.Condition.NONE,
+                        change()))
+                .join();
+    }
+
+    private int versions(String name) {
+        return history(name).size();
+    }
+
+    private List<ConfigVersion> history(String name) {
+        return Objects.requireNonNull(store().configs().find(key(name))).history();
+    }
+
+    private static ConfigChange change() {
+        return new ConfigChange("ann", "", "", 1);
+    }
+
+    private static ConfigKey key(String name) {
+        return new ConfigKey("public", "G", name);
+    }
+
+    /** A log in memory, for which the test says what the other members report. */
+    private final class MemberLog implements CommandLog {
+
+        private final MemoryLog entries;
+
+        MemberLog(Applier applier) {
+            entries = new MemoryLog(applier);
+        }
+
+        @Override
+        public CompletableFuture<Void> append(byte[] command) {
+            assertThat(CommandBytes.version(command)).isLessThanOrEqualTo(versionOfCluster);
+            return entries.append(command);
+        }
+
+        @Override
+        public int clusterVersion() {
+            return versionOfCluster;
+        }
+
+        @Override
+        public List<Long> otherDiskCapacities() {
+            return otherDisks;
+        }
+
+        @Override
+        public CompletableFuture<Void> transferLead(String server) {
+            return entries.transferLead(server);
+        }
+
+        @Override
+        public DurableLogView view() {
+            return entries.view();
+        }
+
+        @Override
+        public boolean isUsable() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
