@@ -584,6 +584,8 @@ export const chinese = {
   'A member is unreachable': '有成员失联',
   'Durable data was lost': '持久数据已丢失',
   'Remedy': '处理方法',
+  'Old versions are dropped early': '历史版本被提前清除',
+  'The disk is nearly full': '磁盘空间即将用尽',
   'Raft snapshots are failing': 'Raft 快照失败',
   'The audit log is failing': '审计日志故障',
   'The browser cannot store this draft. It is lost if you reload or close the page.':

@@ -110,6 +110,8 @@ export const memberProblems = {
   KIND_VOTERS: t('Voters are missing'),
   KIND_MEMBER_UNREACHABLE: t('A member is unreachable'),
   KIND_DATA_LOST: t('Durable data was lost'),
+  KIND_CONFIG_HISTORY: t('Old versions are dropped early'),
+  KIND_DISK_SPACE: t('The disk is nearly full'),
 };
 
 /** @type {(report?: Report) => Row[]} */

@@ -60,7 +60,7 @@ public record LimitCounters(
                                 .mapToLong(PartialMessageBudget::usedBytes)
                                 .sum());
         counters.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
-                .own("config_bytes", store.configs().memory().used(), "of", "configurations")
+                .own("config_bytes", store.configs().heldBytes(), "of", "configurations")
                 .own("listening_bytes", listening.used(), "of", "listeners");
     }
 
