@@ -94,7 +94,13 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     }
 
     final void info(ClientInfo newInfo) {
+        ClientInfo before = info;
         info = newInfo;
+        if (!before.ownHost().equals(newInfo.ownHost())
+                || !before.process().equals(newInfo.process())
+                || !before.app().equals(newInfo.app())) {
+            registrations().forEach(ClientRegistration::onClientIdentityChanged);
+        }
     }
 
     /** Which of the client's instances have accepted a probe. Crash detection compares later probes with this. */

@@ -37,4 +37,7 @@ public abstract class ClientRegistration {
     public String application() {
         return "";
     }
+
+    /** Its client has another host, process or application name. Any thread; must not block. */
+    protected void onClientIdentityChanged() {}
 }

@@ -58,6 +58,11 @@ public final class SearchWord {
                 && instance.metadata().values().stream().anyMatch(this::isIn);
     }
 
+    @Override
+    public String toString() {
+        return text;
+    }
+
     private boolean begins(String ip) {
         return ip.regionMatches(true, 0, text, 0, text.length())
                 || (ip.startsWith("[") && ip.regionMatches(true, 1, text, 0, text.length()));

@@ -416,4 +416,9 @@ public final class Registration extends ClientRegistration implements ClientActi
     boolean isAlive() {
         return !timedOut && !held;
     }
+
+    @Override
+    protected void onClientIdentityChanged() {
+        state.onClientIdentityChanged(this);
+    }
 }

@@ -62,6 +62,7 @@ public final class Registry {
     private final Inheritance inheritance = new Inheritance(this);
     private final CallerLists lists = new CallerLists(this);
     private final InstanceNames instanceNames = new InstanceNames(this);
+    private final RegistryIndex index = new RegistryIndex(this);
     private final long epoch;
     private final ServerClock clock;
 
@@ -118,6 +119,10 @@ public final class Registry {
     /** The lists for the queries of clients. */
     public CallerLists lists() {
         return lists;
+    }
+
+    public RegistryIndex index() {
+        return index;
     }
 
     public InstanceNames instanceNames() {

@@ -6,6 +6,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,19 +17,21 @@ import org.jspecify.annotations.Nullable;
 /** One service during a look at all services. Only valid within the visit, on the loop of its shard. */
 public final class ScannedService {
 
-    /** Services and registrations in one slice: about a millisecond. */
-    private static final int SLICE = 4_000;
-
     private final RegistryShard shard;
     private final ServiceState service;
 
-    private ScannedService(RegistryShard shard, ServiceState service) {
+    /** Null if the visit concerns all instances. */
+    private final @Nullable List<Registration> selected;
+
+    ScannedService(RegistryShard shard, ServiceState service, @Nullable List<Registration> selected) {
+        this.selected = selected;
         this.shard = shard;
         this.service = service;
     }
 
     /**
-     * Visits all services in slices, also those that only have subscribers. Any thread.
+     * Visits all services in slices, also those that only have subscribers. Any thread. A call that is
+     * repeated uses the {@link RegistryIndex} instead.
      *
      * @param visitor may pass on results; shards call it at the same time
      */
@@ -36,17 +39,20 @@ public final class ScannedService {
             Registry registry, BiConsumer<ScannedService, Consumer<T>> visitor) {
         return RegistryShard.copyAll(registry.shards(), (shard, done) -> {
             List<T> found = new ArrayList<>();
-            shard.loop()
+            registry.index()
                     .inSlices(
+                            shard,
                             shard.services().all().iterator(),
-                            SLICE,
-                            0,
                             service -> {
-                                visitor.accept(new ScannedService(shard, service), found::add);
+                                visitor.accept(new ScannedService(shard, service, null), found::add);
                                 return 1 + service.claimCount();
                             },
                             () -> done.accept(found));
         });
+    }
+
+    ServiceState state() {
+        return service;
     }
 
     public ServiceName name() {
@@ -59,7 +65,7 @@ public final class ScannedService {
 
     /** The newest registration of each instance, in no order. */
     public List<Registration> claims() {
-        return service.instances().newest();
+        return selected == null ? service.instances().newest() : selected;
     }
 
     /** What consumers see of a registration, or null. */
@@ -78,6 +84,14 @@ public final class ScannedService {
     /** Its facts, without those of the parent. */
     public ServiceFacts facts() {
         return service.facts();
+    }
+
+    /** Whether it lists instances of its own, and all of them are healthy. */
+    public boolean isHealthy() {
+        ServiceSnapshot list = service.list().snapshot();
+        return list.origin() == null
+                && list.all().healthy() > 0
+                && list.all().healthy() == list.all().total();
     }
 
     public boolean isSubscribed() {

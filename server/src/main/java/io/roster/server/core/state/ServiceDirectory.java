@@ -10,6 +10,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -86,6 +87,11 @@ final class ServiceDirectory {
     /** All services in memory. The collection may be iterated while services are added and removed. */
     Collection<ServiceState> all() {
         return services.values();
+    }
+
+    /** The names of {@link #all}. */
+    Set<ServiceName> heldNames() {
+        return services.keySet();
     }
 
     /**

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search through all services. Each shard goes through its own, in slices. Immutable.
+ * A search through all services. Each shard goes through its own, with the {@link RegistryIndex}. Immutable.
  *
  * @param scope the services to look at
  * @param operated those of which the caller may see disabled instances and applications
@@ -32,9 +32,6 @@ public record ServiceSearch(
         @Nullable ServiceName after,
         int size) {
 
-    /** Services and instances that are looked at in one slice: about a millisecond. */
-    private static final int SLICE = 4_000;
-
     private static final int MAX_INSTANCES = 20;
 
     /** Some of the services found; {@code total} counts all. */
@@ -47,30 +44,32 @@ public record ServiceSearch(
     public record Match(InstanceKey key, String app, String problem) {}
 
     public CompletableFuture<Page> in(Registry registry) {
-        return RegistryShard.<Page>copyAll(registry.shards(), this::search).thenApply(parts -> {
-            List<Found> all = parts.stream()
-                    .flatMap(part -> part.services().stream())
-                    .sorted(Comparator.comparing(Found::service))
-                    .toList();
-            return new Page(
-                    all.subList(0, Math.min(size, all.size())),
-                    parts.stream().mapToInt(Page::total).sum(),
-                    all.size() > size);
-        });
+        return RegistryShard.<Page>copyAll(registry.shards(), (shard, done) -> search(registry.index(), shard, done))
+                .thenApply(parts -> {
+                    List<Found> all = parts.stream()
+                            .flatMap(part -> part.services().stream())
+                            .sorted(Comparator.comparing(Found::service))
+                            .toList();
+                    return new Page(
+                            all.subList(0, Math.min(size, all.size())),
+                            parts.stream().mapToInt(Page::total).sum(),
+                            all.size() > size);
+                });
     }
 
     /** Finds one service more than the page has, to show whether another page follows. */
-    private void search(RegistryShard shard, Consumer<List<Page>> done) {
+    private void search(RegistryIndex index, RegistryShard shard, Consumer<List<Page>> done) {
+        record Key(List<String> words, boolean hasProblem) {}
         TreeMap<ServiceName, Found> first = new TreeMap<>();
         int[] total = {0};
-        shard.loop()
-                .inSlices(
-                        new ArrayList<>(shard.services().all()).iterator(),
-                        SLICE,
-                        0,
+        // The index serves all users, so it keeps what an operator would find.
+        index.of(shard)
+                .matching(
+                        new Key(words.stream().map(SearchWord::toString).toList(), hasProblem),
+                        service -> service.exists() && find(service.state(), /* isOperator= */ true) != null,
                         service -> {
                             ServiceName name = service.name();
-                            Found found = service.exists() && scope.test(name) ? find(service) : null;
+                            Found found = scope.test(name) ? find(service.state(), operated.test(name)) : null;
                             total[0] += found == null ? 0 : 1;
                             if (found != null
                                     && (after == null || name.compareTo(after) > 0)
@@ -80,18 +79,17 @@ public record ServiceSearch(
                                     first.pollLastEntry();
                                 }
                             }
-                            return 1 + service.claimCount();
                         },
                         () -> done.accept(List.of(new Page(List.copyOf(first.values()), total[0], false))));
     }
 
-    private @Nullable Found find(ServiceState service) {
+    private @Nullable Found find(ServiceState service, boolean isOperator) {
         List<SearchWord> open = new ArrayList<>(words);
         open.removeIf(word -> word.isIn(service.name().name()));
         if (open.isEmpty() && !hasProblem) {
             return new Found(service.name(), List.of(), 0);
         }
-        boolean isOperator = operated.test(service.name());
+
         List<Match> matches = new ArrayList<>(0);
         service.forEachClaim(claim -> {
             Instance shown =

@@ -539,6 +539,15 @@ public final class ServiceState {
         named(key).filter(this::isNewest).forEach(this::beforeControl);
     }
 
+    /** Counts as a change of the service, so that the {@link RegistryIndex} reads it again. Any thread. */
+    void onClientIdentityChanged(Registration claim) {
+        observer.loop().execute(() -> {
+            if (isNewest(claim)) {
+                list.changes();
+            }
+        });
+    }
+
     private Controls ownControls() {
         if (controls == Controls.NONE) {
             controls = new Controls();

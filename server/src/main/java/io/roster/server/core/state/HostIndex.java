@@ -1,0 +1,137 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.core.state;
+
+import io.roster.server.client.ClientInfo;
+import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Host;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The instances of a shard by place, which is a canonical host or a process ID. A change only marks its service, and the
+ * next lookup reads that service again. Confined to the shard's loop.
+ */
+final class HostIndex {
+    private final RegistryIndex index;
+    private final RegistryShard shard;
+    private final Map<String, Map<ServiceName, List<InstanceKey>>> byPlace = new HashMap<>();
+    private final Map<ServiceName, List<String>> placesOfService = new HashMap<>();
+    private final Set<ServiceName> changed = new HashSet<>();
+
+    /** The services that were never read. Concurrent lookups share it, so each is read once. */
+    private final Iterator<ServiceName> unread;
+
+    HostIndex(RegistryIndex index, RegistryShard shard) {
+        this.index = index;
+        this.shard = shard;
+        this.unread = shard.services().heldNames().iterator();
+    }
+
+    /** The place of the instances that a client on this host has registered for other hosts. */
+    static String registeredFrom(String host) {
+        return "from " + host;
+    }
+
+    /** Returns how many services are marked. */
+    int onChanged(ServiceName name) {
+        changed.add(name);
+        return changed.size();
+    }
+
+    /** Visits each service with its instances at these places. */
+    void visit(List<String> places, Consumer<ScannedService> visitor, Runnable done) {
+        Map<ServiceName, List<List<InstanceKey>>> found = new HashMap<>();
+        update(() -> index.inSlices(
+                shard,
+                places.iterator(),
+                place -> collect(place, found),
+                () -> index.inSlices(
+                        shard,
+                        found.entrySet().iterator(),
+                        each -> visitService(each.getKey(), each.getValue(), visitor),
+                        done)));
+    }
+
+    private void update(Runnable done) {
+        index.inSlices(
+                shard,
+                unread,
+                this::read,
+                () -> index.inSlices(
+                        shard, List.copyOf(changed).iterator(), name -> changed.contains(name) ? read(name) : 1, done));
+    }
+
+    private int read(ServiceName name) {
+        changed.remove(name);
+        for (String place : placesOfService.getOrDefault(name, List.of())) {
+            byPlace.computeIfPresent(place, (same, services) -> {
+                services.remove(name);
+                return services.isEmpty() ? null : services;
+            });
+        }
+        placesOfService.remove(name);
+        ServiceState service = shard.find(name);
+        if (service == null || service.claimCount() == 0) {
+            return 1;
+        }
+        Map<String, List<InstanceKey>> keys = new HashMap<>();
+        for (Registration claim : service.instances().newest()) {
+            for (String place : placesOf(claim)) {
+                keys.computeIfAbsent(place, first -> new ArrayList<>(1))
+                        .add(claim.instance().key());
+            }
+        }
+        keys.forEach((place, all) ->
+                byPlace.computeIfAbsent(place, first -> new HashMap<>(2)).put(name, List.copyOf(all)));
+        placesOfService.put(name, List.copyOf(keys.keySet()));
+        return 1 + service.claimCount();
+    }
+
+    private static Set<String> placesOf(Registration claim) {
+        Set<String> places = new HashSet<>();
+        places.add(Host.canonical(claim.instance().key().ip()));
+        places.add(Host.canonical(claim.sent().key().ip()));
+        if (!claim.isRemote()) {
+            ClientInfo client = claim.client().info();
+            String host = Host.canonical(client.ownHost());
+            if (!places.contains(host)) {
+                places.add(registeredFrom(host));
+            }
+            if (!client.process().isEmpty()) {
+                places.add(client.process());
+            }
+        }
+        return places;
+    }
+
+    private int collect(String place, Map<ServiceName, List<List<InstanceKey>>> found) {
+        Map<ServiceName, List<InstanceKey>> services = byPlace.getOrDefault(place, Map.of());
+        services.forEach((name, keys) ->
+                found.computeIfAbsent(name, first -> new ArrayList<>()).add(keys));
+        return 1 + services.size();
+    }
+
+    private int visitService(ServiceName name, List<List<InstanceKey>> keys, Consumer<ScannedService> visitor) {
+        ServiceState service = shard.find(name);
+        if (service == null) {
+            return 1;
+        }
+        List<Registration> claims = new ArrayList<>();
+        keys.stream().flatMap(List::stream).distinct().forEach(key -> {
+            Registration claim = service.instances().newest(key);
+            if (claim != null) {
+                claims.add(claim);
+            }
+        });
+        visitor.accept(new ScannedService(shard, service, claims));
+        return 1 + claims.size();
+    }
+}
