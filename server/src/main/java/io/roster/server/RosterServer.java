@@ -131,6 +131,11 @@ public final class RosterServer implements AutoCloseable {
         return features.onMainPort().permissions().keySet();
     }
 
+    /** The registry, for tests that count its work. */
+    RegistryNode node() {
+        return node;
+    }
+
     /** The stored data, for tests that write it as an earlier release did. */
     ServerData data() {
         return data;

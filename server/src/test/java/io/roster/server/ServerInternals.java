@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Problem;
 import io.roster.server.security.AccessControl;
@@ -70,6 +71,10 @@ public record ServerInternals(RosterServer server) {
 
     public Members members() {
         return parts().members;
+    }
+
+    public Registry registry() {
+        return server.node().registry();
     }
 
     public Workers workers() {

@@ -148,7 +148,7 @@ public final class ConfigParts {
 
         // Rollouts.
         observer = new Observer(store, listeners, registry, members, workers);
-        listenerInstances = new InstanceFinder(observer, searches);
+        listenerInstances = new InstanceFinder(observer, registry, others, searches);
         Prometheus prometheus = new Prometheus(settings, workers);
         rolloutChecks = new RolloutChecks(
                 store, secretChecks, observer, prometheus, registry, members, access.audit(), state, workers);

@@ -17,29 +17,47 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The instances that some listeners have registered, on any member. Immutable.
  *
  * @param byListener each list is sorted by application and address
+ * @param services those of all these instances
  * @param silentMembers the members whose instances are missing
  */
 public record ListenerInstances(
-        ListMultimap<ListenerIdentity, ObservedInstance> byListener, List<String> silentMembers) {
+        ListMultimap<ListenerIdentity, ObservedInstance> byListener,
+        Set<ServiceName> services,
+        List<String> silentMembers) {
 
     public static final ListenerInstances NONE = new ListenerInstances(ImmutableListMultimap.of(), List.of());
 
-    /** Asks all members, each of which scans its registry. Needs no permission. Thread: any; does not block. */
+    public ListenerInstances(ListMultimap<ListenerIdentity, ObservedInstance> byListener, List<String> silentMembers) {
+        this(
+                byListener,
+                byListener.values().stream()
+                        .map(each -> StoredMapper.name(each.getService()))
+                        .collect(Collectors.toSet()),
+                silentMembers);
+    }
+
+    /** Asks all members. Needs no permission. Thread: any; does not block. */
     @FunctionalInterface
     public interface Finder {
         CompletableFuture<ListenerInstances> find(Set<ListenerIdentity> listeners);
     }
 
     /** Without the instances of other services, such as those that a user may not read. */
-    public ListenerInstances only(Predicate<ServiceName> services) {
+    public ListenerInstances only(Predicate<ServiceName> isShown) {
+        Set<ServiceName> shown = services.stream().filter(isShown).collect(Collectors.toSet());
+        if (shown.size() == services.size()) {
+            return this;
+        }
         return new ListenerInstances(
                 ImmutableListMultimap.copyOf(Multimaps.filterValues(
-                        byListener, each -> services.test(StoredMapper.name(each.getService())))),
+                        byListener, each -> shown.contains(StoredMapper.name(each.getService())))),
+                shown,
                 silentMembers);
     }
 
@@ -63,8 +81,8 @@ public record ListenerInstances(
                 .findFirst()
                 .filter(first -> listener.isProcess(first.getClientProcess())
                         || owned.stream()
-                                .allMatch(each -> each.getPort() == first.getPort()
-                                        && Host.of(each.getIp()).equals(Host.of(first.getIp()))))
+                                .allMatch(each ->
+                                        each.getPort() == first.getPort() && Host.same(each.getIp(), first.getIp())))
                 .map(first -> Text.address(first.getIp(), first.getPort()));
     }
 

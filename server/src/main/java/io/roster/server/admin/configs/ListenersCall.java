@@ -18,6 +18,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.worker.Lane;
+import io.roster.server.worker.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,11 +39,16 @@ public record ListenersCall(
 
     private static final int MAX_NAMESPACES = 100;
 
+    /** The listeners of a configuration and their instances, for any user. */
+    private record Found(Answers<List<ListeningClient>> listeners, ListenerInstances instances) {}
+
     public void addTo(UnaryMethods methods) {
-        methods.slow(ConfigGrpc.getListListenersMethod(), searches, this::list);
+        SharedWork<ConfigKey, Found> shared = new SharedWork<>(searches, this::find);
+        methods.slow(ConfigGrpc.getListListenersMethod(), searches, (request, caller) -> list(shared, request, caller));
     }
 
-    private CompletableFuture<ListConfigListenersResponse> list(ListConfigListenersRequest request, Caller caller) {
+    private CompletableFuture<ListConfigListenersResponse> list(
+            SharedWork<ConfigKey, Found> shared, ListConfigListenersRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         permissions.authorize(caller, Role.OPERATE, key, "Config.ListListeners");
         GrayRule rule = request.hasRule() ? ConfigDecoder.rule("tried", request.getRule()) : null;
@@ -53,14 +59,19 @@ public record ListenersCall(
                 .sorted()
                 .limit(MAX_NAMESPACES)
                 .toList();
+        return shared.call(
+                key,
+                found -> response(
+                                key, rule, found.listeners(), found.instances().only(access.readable(caller)))
+                        .addAllInheritingNamespaces(inheriting)
+                        .build());
+    }
+
+    private CompletableFuture<Found> find(ConfigKey key) {
         return listeners
                 .listening(key)
                 .thenComposeAsync(
-                        all -> instances
-                                .find(identities(key, all))
-                                .thenApply(found -> response(key, rule, all, found.only(access.readable(caller)))
-                                        .addAllInheritingNamespaces(inheriting)
-                                        .build()),
+                        all -> instances.find(identities(key, all)).thenApply(owned -> new Found(all, owned)),
                         searches);
     }
 

@@ -25,7 +25,6 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.ScannedService;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
@@ -206,15 +205,14 @@ public final class DrainCalls {
             return new Found(List.of(findOne(selection).join()), List.of());
         }
         Set<String> names = new ConcurrentSkipListSet<>();
-        List<ServiceName> services = ScannedService.<ServiceName>scan(registry, (service, found) -> {
-                    if (selection.covers(service.name())) {
-                        ServiceFacts facts = service.facts();
-                        selection.similarIn(facts).forEach(names::add);
-                        if (!selection.in(facts).isEmpty()) {
+        List<ServiceName> services = registry.index()
+                .<ServiceName>matching(
+                        List.of(selection.drain().selector(), selection.drain().scope()),
+                        selection::concerns,
+                        (service, found) -> {
+                            selection.similarIn(service.facts()).forEach(names::add);
                             found.accept(service.name());
-                        }
-                    }
-                })
+                        })
                 .join();
         List<Forecast> all = DrainEffects.forEach(services, registry::facts).values().stream()
                 .map(facts -> Forecast.of(selection, facts, nowMs()))

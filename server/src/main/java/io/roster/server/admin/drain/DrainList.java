@@ -51,7 +51,8 @@ final class DrainList {
         }
         if (!held.isEmpty()) {
             Set<Drained> stored = Set.copyOf(all);
-            all.addAll(ScannedService.<Drained>scan(registry, (service, found) -> {
+            all.addAll(registry.index()
+                    .<Drained>matching(DrainList.class, DrainList::hasDrained, (service, found) -> {
                         for (InstanceFacts each : service.facts().instances()) {
                             each.drains().stream()
                                     .filter(held::contains)
@@ -64,6 +65,10 @@ final class DrainList {
         }
         all.removeIf(each -> !scope.has(each.service(), each.key()));
         return List.copyOf(all);
+    }
+
+    private static boolean hasDrained(ScannedService service) {
+        return service.claims().stream().anyMatch(service::isDrained);
     }
 
     ListDrainsResponse of(ListDrainsRequest request, Drain.Scope scope) {

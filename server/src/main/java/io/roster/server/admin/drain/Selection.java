@@ -17,6 +17,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ScannedService;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditTargets;
@@ -182,6 +183,15 @@ record Selection(
                 : facts.instances().stream()
                         .filter(each -> facts.matches(drain, each))
                         .toList();
+    }
+
+    /** Whether a service has selected instances, or similar ones. */
+    boolean concerns(ScannedService scanned) {
+        if (!covers(scanned.name())) {
+            return false;
+        }
+        ServiceFacts facts = scanned.facts();
+        return !in(facts).isEmpty() || similarIn(facts).findAny().isPresent();
     }
 
     /** Whether one of some drains has this selector. */

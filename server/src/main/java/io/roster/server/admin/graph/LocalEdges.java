@@ -14,7 +14,9 @@ import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.StartupGrace;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Inheritance;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.SubscriptionView;
@@ -101,15 +103,17 @@ public final class LocalEdges {
     }
 
     private Set<Client> possibleOwners() {
-        Set<Host> hosts = registry.facts(source).join().instances().stream()
-                .map(each -> Host.of(each.registered().key().ip()))
-                .collect(Collectors.toSet());
+        List<Registration> claims = registry.claims(source).join().stream()
+                .map(ClaimView::registration)
+                .toList();
+        Set<Host> hosts =
+                claims.stream().map(each -> Host.of(each.instance().key().ip())).collect(Collectors.toSet());
+        Set<Client> registrants = claims.stream().map(Registration::client).collect(Collectors.toSet());
         return clients.after("").stream()
                 .filter(client -> client.subscriptionCount() > 0)
                 .filter(client -> client.registrationCount() == 0
                         ? hosts.contains(Host.of(client.info().ownHost()))
-                        : SubscriberServices.registeredBy(client).stream()
-                                .anyMatch(each -> each.service().equals(source)))
+                        : registrants.contains(client))
                 .collect(Collectors.toSet());
     }
 

@@ -10,7 +10,6 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.ScannedService;
 import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class SubscriberServices {
         }
     }
 
-    /** Waits for a scan of the registry, unless each of the subscribers has registrations. */
+    /** Waits for the event loops, unless each of the subscribers has registrations. */
     SubscriberServices(Registry registry, ClientManager clients, Stream<Client> subscribers) {
         Set<Host> hosts = subscribers
                 .filter(each -> each.registrationCount() == 0)
@@ -56,22 +55,25 @@ final class SubscriberServices {
                 .collect(Collectors.toSet());
         List<Registration> instances = hosts.isEmpty()
                 ? List.of()
-                : ScannedService.<Registration>scan(
-                                registry,
+                : registry.index()
+                        .<Registration>at(
+                                hosts,
                                 (service, found) -> service.claims().stream()
                                         .filter(each -> hosts.contains(address(each)))
                                         .forEach(found))
                         .join();
         byAddress = Multimaps.index(instances, SubscriberServices::address);
-        proxies = clients.after("").stream()
-                .map(Client::info)
-                .filter(each -> !each.reportedHost().isEmpty())
-                .map(ClientInfo::host)
-                .collect(Collectors.toSet());
+        proxies = hosts.isEmpty()
+                ? Set.of()
+                : clients.after("").stream()
+                        .map(Client::info)
+                        .filter(each -> !each.reportedHost().isEmpty())
+                        .map(ClientInfo::host)
+                        .collect(Collectors.toSet());
     }
 
     /** What a client has registered for its own application. */
-    static List<Registration> registeredBy(Client client) {
+    private static List<Registration> registeredBy(Client client) {
         return client.registrationCount() > MAX_OWN
                 ? List.of()
                 : client.registrations().stream().map(Registration.class::cast).toList();

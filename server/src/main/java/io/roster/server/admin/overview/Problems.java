@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.overview;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
@@ -161,9 +160,15 @@ public final class Problems {
             }
         }
 
-        /** Comes last, so that a service is listed only with the worst of its health problems. */
+        /** Comes last, so that a service is listed only with the worst of its health problems. Waits for the event loops. */
         void addUnhealthy() {
-            registry.names(Strings.emptyToNull(visible.namespace()), null, null).forEachRemaining(service -> {
+            List<ServiceName> candidates = registry.index()
+                    .<ServiceName>matching(
+                            Problems.class,
+                            service -> service.exists() && !service.isHealthy(),
+                            (service, found) -> found.accept(service.name()))
+                    .join();
+            candidates.forEach(service -> {
                 SelectedInstances all = registry.snapshot(service).all();
                 if (all.healthy() == 0 && (registry.hasKind(service, true) || registry.hasKind(service, false))) {
                     services.remove(Kind.KIND_NO_INSTANCE_FOR_SUBSCRIBER, service);

@@ -51,6 +51,10 @@ public final class Timeline {
     private final OperatorActions actions;
     private final Question<GetTimelineRequest, GetTimelineResponse> question;
 
+    // Guarded by this: the deployments of all services, and the registry's count of changes before they were read.
+    private List<TimelineEvent> allDeployments = List.of();
+    private long readAtChanges = -1;
+
     public Timeline(
             AccessControl access,
             Registry registry,
@@ -133,13 +137,23 @@ public final class Timeline {
                 .build();
     }
 
-    /** Waits for the copy of the histories, so that there are no more copies than threads. */
+    /** Waits for a copy of the histories if the registry has changed. There is only one copy at a time. */
+    private synchronized List<TimelineEvent> allDeployments() {
+        long changes = registry.changes();
+        if (changes != readAtChanges) {
+            allDeployments = registry.histories().all().join().stream()
+                    .flatMap(Deployments::of)
+                    .toList();
+            readAtChanges = changes;
+        }
+        return allDeployments;
+    }
+
     private CompletableFuture<GetTimelineResponse> own(Visibility visible) {
         return lane.submit(() -> {
             GetTimelineResponse audited = actions.since(sinceMs(), visible);
-            Stream<TimelineEvent> deployments = registry.histories().all().join().stream()
-                    .filter(history -> visible.has(history.service()))
-                    .flatMap(Deployments::of);
+            Stream<TimelineEvent> deployments = allDeployments().stream()
+                    .filter(each -> visible.has(Names.of(each.getDeployment().getService())));
             return audited.toBuilder()
                     .clearEvents()
                     .addAllEvents(newest(audited.getEventsList().stream()))

@@ -2,53 +2,95 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.rollout;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.roster.proto.cluster.v1.ObserveInstancesRequest;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.proto.cluster.v1.ObservedInstances;
 import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.cluster.member.Answers;
+import io.roster.server.cluster.member.Encoding;
+import io.roster.server.cluster.member.OtherServers;
+import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.Registry;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
+import io.roster.server.worker.SharedWork;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Finds the instances of listeners for operators, by the same rule as rollouts. Thread: any. */
-public record InstanceFinder(Observer observer, Lane searches) implements ListenerInstances.Finder {
+public final class InstanceFinder implements ListenerInstances.Finder {
+    private static final Comparator<ObservedInstance> ORDER =
+            Comparator.comparing(ObservedInstance::getApplication).thenComparing(InstanceFinder::compareAddresses);
 
-    private static final Comparator<ObservedInstance> ORDER = Comparator.comparing(ObservedInstance::getApplication)
-            .thenComparing(each -> Text.address(each.getIp(), each.getPort()));
+    /** Listeners and instances in all kept results: at most about a tenth of the heap. */
+    private static final long MAX_KEPT = Runtime.getRuntime().maxMemory() / 4_000;
+
+    private static final Duration KEPT_FOR = Duration.ofSeconds(30);
+
+    /** A slower member only prevents the reuse of a result. */
+    private static final long VERSION_TIMEOUT_MS = 500;
+
+    private final Observer observer;
+    private final Lane searches;
+    private final Question<String, String> registryVersion;
+    private final SharedWork<Set<ListenerIdentity>, ListenerInstances> shared;
+    private final Cache<Set<ListenerIdentity>, Kept> kept = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .expireAfterAccess(KEPT_FOR)
+            .maximumWeight(MAX_KEPT)
+            .weigher((Set<ListenerIdentity> listeners, Kept result) ->
+                    listeners.size() + result.instances().byListener().size())
+            .build();
+
+    /** A result that is valid while the registry of each member has the version that it had before the search. */
+    private record Kept(Answers<String> versions, ListenerInstances instances) {}
+
+    public InstanceFinder(Observer observer, Registry registry, OtherServers others, Lane searches) {
+        this.observer = observer;
+        this.searches = searches;
+        this.registryVersion = new Question<>(
+                others,
+                "RegistryVersion",
+                Encoding.TEXT,
+                Encoding.TEXT,
+                any -> CompletableFuture.completedFuture(registry.epoch() + ":" + registry.changes()));
+        this.shared = new SharedWork<>(searches, this::findUnlessKept);
+        searches.every(KEPT_FOR.toMillis(), kept::cleanUp);
+    }
 
     @Override
     public CompletableFuture<ListenerInstances> find(Set<ListenerIdentity> listeners) {
         if (listeners.isEmpty()) {
             return CompletableFuture.completedFuture(ListenerInstances.NONE);
         }
-        return ask(() -> request(listeners))
-                .thenApplyAsync(
-                        found -> new ListenerInstances(join(listeners, sorted(found), List.of()), found.silent()),
-                        searches);
+        return shared.call(listeners, found -> found);
     }
 
     /** The instances of a service, each from the member that knows its client. */
     public CompletableFuture<Answers<ObservedInstances>> of(ServiceName service) {
-        return ask(() -> ObserveInstancesRequest.newBuilder()
-                .setService(StoredMapper.name(service))
-                .build());
+        return observer.instances()
+                .askAll(ObserveInstancesRequest.newBuilder()
+                        .setService(StoredMapper.name(service))
+                        .build());
     }
 
     /** The instances that some processes have registered. */
     public CompletableFuture<Answers<ObservedInstances>> ofProcesses(String namespace, Set<String> processes) {
-        return ask(() -> ObserveInstancesRequest.newBuilder()
-                .addNamespaces(namespace)
-                .addAllProcesses(processes)
-                .build());
+        return observer.instances()
+                .askAll(ObserveInstancesRequest.newBuilder()
+                        .addNamespaces(namespace)
+                        .addAllProcesses(processes)
+                        .build());
     }
 
     /** By application and address. Not for an event loop. */
@@ -69,15 +111,47 @@ public record InstanceFinder(Observer observer, Lane searches) implements Listen
         return new InstanceOwners(listeners).match(instances, others).owned();
     }
 
-    /** Waits for this server's scan, so that there are no more scans than threads. */
-    private CompletableFuture<Answers<ObservedInstances>> ask(Supplier<ObserveInstancesRequest> wanted) {
-        return searches.submit(wanted::get)
+    private CompletableFuture<ListenerInstances> findUnlessKept(Set<ListenerIdentity> listeners) {
+        return registryVersion
+                .askOthersWithin("", VERSION_TIMEOUT_MS)
+                .thenCombine(registryVersion.askHere(""), Answers::withOwn)
                 .thenComposeAsync(
-                        request -> observer.instances()
-                                .askOthers(
-                                        request,
-                                        observer.instances().askHere(request).join()),
+                        versions -> {
+                            Kept last = kept.getIfPresent(listeners);
+                            return last != null && last.versions().equals(versions)
+                                    ? CompletableFuture.completedFuture(last.instances())
+                                    : search(listeners, versions);
+                        },
                         searches);
+    }
+
+    private CompletableFuture<ListenerInstances> search(Set<ListenerIdentity> listeners, Answers<String> versions) {
+        kept.invalidate(listeners);
+        return observer.instances()
+                .askAll(request(listeners))
+                .thenApplyAsync(
+                        answers -> {
+                            List<ObservedInstance> all = answers.values().stream()
+                                    .flatMap(each -> each.getRegisteredList().stream())
+                                    .toList();
+                            ListenerInstances found = new ListenerInstances(
+                                    ImmutableListMultimap.<ListenerIdentity, ObservedInstance>builder()
+                                            .orderValuesBy(ORDER)
+                                            .putAll(join(listeners, all, List.of()))
+                                            .build(),
+                                    answers.silent());
+                            if (versions.failed().isEmpty() && answers.silent().equals(versions.silent())) {
+                                kept.put(listeners, new Kept(versions, found));
+                            }
+                            return found;
+                        },
+                        searches);
+    }
+
+    private static int compareAddresses(ObservedInstance one, ObservedInstance other) {
+        return one.getPort() == other.getPort() && one.getIp().equals(other.getIp())
+                ? 0
+                : Text.address(one.getIp(), one.getPort()).compareTo(Text.address(other.getIp(), other.getPort()));
     }
 
     private static ObserveInstancesRequest request(Set<ListenerIdentity> listeners) {

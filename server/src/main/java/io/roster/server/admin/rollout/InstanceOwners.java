@@ -8,7 +8,6 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.server.config.ListenerIdentity;
-import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Host;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +55,7 @@ final class InstanceOwners {
                 .collect(Collectors.toSet());
         Matches matches = new Matches(ArrayListMultimap.create(), ArrayListMultimap.create());
         for (ObservedInstance instance : instances) {
-            String namespace = StoredMapper.name(instance.getService()).namespace();
+            String namespace = instance.getService().getNamespace();
             for (ListenerIdentity listener : candidates(instance)) {
                 if (listener.namespace().equals(namespace) && mayOwn(listener, instance)) {
                     boolean isNeighbor =

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.proto.cluster.v1.ObserveInstancesRequest;
 import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.proto.cluster.v1.ObservedInstances;
+import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -26,6 +27,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -72,15 +75,16 @@ record LocalEvidence(Registry registry, Lane lane) {
     }
 
     private CompletableFuture<List<ObservedInstance>> registered(Filter filter) {
-        return ScannedService.scan(registry, (service, found) -> {
+        BiConsumer<ScannedService, Consumer<ObservedInstance>> visitor = (service, found) -> {
             if (!filter.matches(service.name())) {
                 return;
             }
+            StoredServiceName name = StoredMapper.name(service.name());
             for (Registration claim : service.claims()) {
                 ClientInfo client = claim.client().info();
                 InstanceKey key = claim.instance().key();
                 if (!claim.isRemote() && filter.matches(service.name(), key, client)) {
-                    found.accept(message(service.name(), key, client)
+                    found.accept(message(name, key, client)
                             .setClientUser(claim.client().principal())
                             .setApplication(
                                     ClientInfo.isAppName(client.app()) ? client.app() : Text.shown(claim.application()))
@@ -90,7 +94,11 @@ record LocalEvidence(Registry registry, Lane lane) {
                             .build());
                 }
             }
-        });
+        };
+        ServiceName whole = filter.wholeService();
+        return whole == null
+                ? registry.index().at(filter.addresses(), filter.processes(), visitor)
+                : registry.index().named(whole, visitor);
     }
 
     private static boolean isSwitchedOff(Instance registered, @Nullable InstanceOverride override) {
@@ -116,7 +124,8 @@ record LocalEvidence(Registry registry, Lane lane) {
                                             || !filter.matches(history.service(), change.key(), client)) {
                                         continue;
                                     }
-                                    ObservedInstance.Builder gone = message(history.service(), change.key(), client);
+                                    ObservedInstance.Builder gone =
+                                            message(StoredMapper.name(history.service()), change.key(), client);
                                     if (change.reason() == ChangeReason.DEREGISTERED) {
                                         found.add(gone.setDeregisteredAtMs(atMs).build());
                                     } else if (change.after() == null
@@ -131,9 +140,9 @@ record LocalEvidence(Registry registry, Lane lane) {
                         lane);
     }
 
-    private static ObservedInstance.Builder message(ServiceName service, InstanceKey key, ClientInfo client) {
+    private static ObservedInstance.Builder message(StoredServiceName service, InstanceKey key, ClientInfo client) {
         return ObservedInstance.newBuilder()
-                .setService(StoredMapper.name(service))
+                .setService(service)
                 .setIp(key.ip())
                 .setPort(key.port())
                 .setClientUser(client.principal())

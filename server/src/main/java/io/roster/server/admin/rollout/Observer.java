@@ -63,7 +63,7 @@ public final class Observer {
                 .thenCompose(this::addInstances);
     }
 
-    /** The least time between two observations of a configuration: each one scans the registry. */
+    /** The least time between two observations of a configuration: each one may read every instance. */
     public long pauseMs() {
         return registry.stats().claims() / SCANNED_PER_MS;
     }

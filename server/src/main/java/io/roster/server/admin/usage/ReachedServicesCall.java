@@ -6,6 +6,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.ObservedListeners;
 import io.roster.proto.v1.ListReachedServicesRequest;
 import io.roster.proto.v1.ListReachedServicesResponse;
@@ -32,10 +33,12 @@ import io.roster.server.security.principal.Role;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
+import io.roster.server.worker.SharedWork;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The call {@code Overview.ListReachedServices}. It names no client, so every publisher may use it. Thread: any. */
 public record ReachedServicesCall(
@@ -49,17 +52,42 @@ public record ReachedServicesCall(
 
     private static final int MAX_SERVICES = 100;
 
+    private record Change(ConfigKey key, @Nullable GrayRule rule, String gray, boolean isDeletion) {}
+
+    /**
+     * What a change reaches, for any user.
+     *
+     * @param addresses each service once for each of its reached addresses
+     */
+    private record Found(
+            Answers<ObservedListeners> answers,
+            Multiset<ListenerIdentity> reached,
+            ListenerInstances instances,
+            Multiset<ServiceName> addresses) {}
+
     public void addTo(UnaryMethods methods) {
-        methods.slow(OverviewGrpc.getListReachedServicesMethod(), searches, this::list);
+        SharedWork<Change, Found> shared = new SharedWork<>(searches, this::find);
+        methods.slow(
+                OverviewGrpc.getListReachedServicesMethod(),
+                searches,
+                (request, caller) -> list(shared, request, caller));
     }
 
-    private CompletableFuture<ListReachedServicesResponse> list(ListReachedServicesRequest request, Caller caller) {
+    private CompletableFuture<ListReachedServicesResponse> list(
+            SharedWork<Change, Found> shared, ListReachedServicesRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         permissions.authorize(caller, Role.WRITE, key, "Overview.ListReachedServices");
         GrayRule rule = request.hasRule() ? ConfigDecoder.rule("tried", request.getRule()) : null;
         Predicate<ConfigKey> readable = permissions.readable(caller);
         Predicate<ServiceName> isShown =
                 access.readable(caller).and(service -> readable.test(key.in(service.namespace())));
+        return shared.call(
+                new Change(key, rule, request.getGray(), request.getDeletion()), found -> response(found, isShown));
+    }
+
+    private CompletableFuture<Found> find(Change change) {
+        ConfigKey key = change.key();
+        GrayRule rule = change.rule();
         return listeners
                 .askOthers(key)
                 .thenComposeAsync(
@@ -71,46 +99,53 @@ public record ReachedServicesCall(
                             ListenerObserver.byNamespace(all).forEach((namespace, listener) -> {
                                 ConfigClient client = listener.client();
                                 listening.add(client.identity(namespace));
-                                if (replaces(request, key, store.configs().resolve(key.in(namespace), client))
+                                if (replaces(change, store.configs().resolve(key.in(namespace), client))
                                         && (rule == null || rule.matches(key, client.hosts(), client.labels()))) {
                                     reached.add(client.identity(namespace));
                                 }
                             });
                             return instances
                                     .find(listening)
-                                    .thenApply(found -> response(all, reached, found.only(isShown)));
+                                    .thenApply(owned -> new Found(all, reached, owned, addresses(reached, owned)));
                         },
                         searches);
     }
 
     /** Whether the change takes the place of the version that a listener gets now. */
-    private boolean replaces(ListReachedServicesRequest change, ConfigKey key, ResolvedConfig present) {
+    private boolean replaces(Change change, ResolvedConfig present) {
+        ConfigKey key = change.key();
         ConfigEntry entry = present.entry();
         boolean isOfKey = entry != null && entry.key().equals(key);
         return store.configs().isOutranked(present, key)
-                || (isOfKey && (change.getDeletion() || present.gray().equals(change.getGray())));
+                || (isOfKey && (change.isDeletion() || present.gray().equals(change.gray())));
     }
 
-    private static ListReachedServicesResponse response(
-            Answers<ObservedListeners> answers, Multiset<ListenerIdentity> reached, ListenerInstances found) {
+    private static Multiset<ServiceName> addresses(Multiset<ListenerIdentity> reached, ListenerInstances found) {
         SetMultimap<ServiceName, String> addresses = HashMultimap.create();
         reached.elementSet().stream()
                 .flatMap(listener -> found.byListener().get(listener).stream())
                 .forEach(each -> addresses.put(
                         StoredMapper.name(each.getService()), Text.address(each.getIp(), each.getPort())));
+        return HashMultiset.create(addresses.keys());
+    }
+
+    private static ListReachedServicesResponse response(Found all, Predicate<ServiceName> isShown) {
+        Answers<ObservedListeners> answers = all.answers();
+        ListenerInstances found = all.instances().only(isShown);
+        Set<ServiceName> services = Sets.intersection(all.addresses().elementSet(), found.services());
         ListReachedServicesResponse.Builder response = ListReachedServicesResponse.newBuilder()
-                .setTotal(addresses.keySet().size())
-                .setOtherListeners((int) reached.stream()
+                .setTotal(services.size())
+                .setOtherListeners((int) all.reached().stream()
                         .filter(each -> !found.byListener().containsKey(each))
                         .count())
                 .addAllSilentMembers(answers.withSilent(found.silentMembers()).silent())
                 .setAwaitsReconnects(!answers.values().stream().allMatch(ObservedListeners::getComplete));
-        addresses.keySet().stream()
+        services.stream()
                 .sorted()
                 .limit(MAX_SERVICES)
                 .forEach(service -> response.addServicesBuilder()
                         .setService(NativeEncoder.ref(service))
-                        .setInstances(addresses.get(service).size()));
+                        .setInstances(all.addresses().count(service)));
         return response.build();
     }
 }

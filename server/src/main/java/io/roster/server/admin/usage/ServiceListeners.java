@@ -28,6 +28,7 @@ import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
+import io.roster.server.worker.SharedWork;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ public final class ServiceListeners {
     private final InstanceFinder finder;
     private final Lane searches;
     private final Question<ListenersAtRequest, ListenersAt> question;
+    private final SharedWork<ServiceName, Candidates> shared;
+
+    /**
+     * The instances of a service and the listeners that may be theirs, for any user.
+     *
+     * @param others what else the processes of these listeners have registered
+     */
+    private record Candidates(
+            List<ObservedInstance> instances, List<ObservedInstance> others, Answers<ListenersAt> listeners) {}
 
     /** The listeners of a service.
      *
@@ -76,21 +86,28 @@ public final class ServiceListeners {
                 Encoding.of(ListenersAtRequest.parser()),
                 Encoding.of(ListenersAt.parser()),
                 request -> searches.submit(() -> findHere(request)));
+        this.shared = new SharedWork<>(searches, this::candidates);
     }
 
     public CompletableFuture<Found> find(ServiceName service, Predicate<ConfigKey> readable) {
+        return shared.call(service, all -> join(all.instances(), all.others(), all.listeners(), readable));
+    }
+
+    private CompletableFuture<Candidates> candidates(ServiceName service) {
         return finder.of(service)
                 .thenComposeAsync(
                         registered -> {
                             List<ObservedInstance> all = InstanceFinder.sorted(registered);
                             if (all.isEmpty()) {
-                                return CompletableFuture.completedFuture(
-                                        new Found(Map.of(), false, false, registered.silent()));
+                                return CompletableFuture.completedFuture(new Candidates(
+                                        all,
+                                        List.of(),
+                                        Answers.<ListenersAt>none().withSilent(registered.silent())));
                             }
                             return question.askAll(request(service, examined(all)))
                                     .thenComposeAsync(
                                             answers -> withoutNeighbors(
-                                                    service, all, answers.withSilent(registered.silent()), readable),
+                                                    service, all, answers.withSilent(registered.silent())),
                                             searches);
                         },
                         searches);
@@ -139,11 +156,8 @@ public final class ServiceListeners {
     }
 
     /** A listener at the address of an instance may be another process, whose instances are in other services. */
-    private CompletableFuture<Found> withoutNeighbors(
-            ServiceName service,
-            List<ObservedInstance> instances,
-            Answers<ListenersAt> answers,
-            Predicate<ConfigKey> readable) {
+    private CompletableFuture<Candidates> withoutNeighbors(
+            ServiceName service, List<ObservedInstance> instances, Answers<ListenersAt> answers) {
         Set<String> known = examined(instances).stream()
                 .map(ObservedInstance::getClientProcess)
                 .collect(Collectors.toSet());
@@ -153,15 +167,12 @@ public final class ServiceListeners {
                 .filter(process -> !process.isEmpty() && !known.contains(process))
                 .collect(Collectors.toSet());
         if (unknown.isEmpty()) {
-            return CompletableFuture.completedFuture(join(instances, List.of(), answers, readable));
+            return CompletableFuture.completedFuture(new Candidates(instances, List.of(), answers));
         }
         return finder.ofProcesses(service.namespace(), unknown)
                 .thenApplyAsync(
-                        others -> join(
-                                instances,
-                                InstanceFinder.sorted(others),
-                                answers.withSilent(others.silent()),
-                                readable),
+                        others -> new Candidates(
+                                instances, InstanceFinder.sorted(others), answers.withSilent(others.silent())),
                         searches);
     }
 

@@ -30,7 +30,7 @@ final class SearchCall {
     private static final int MAX_CHARACTERS = 256;
     private static final int MAX_WORDS = 8;
 
-    /** Each search holds a reference to every service. */
+    /** The first search for a text reads every service. */
     private static final int MAX_RUNNING = 16;
 
     private final Registry registry;
