@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * The instances that some listeners have registered, on any member. Immutable.
  *
- * @param byListener each list is sorted by application and address
+ * @param byListener each list is sorted by application and address; health and drains may be outdated
  * @param services those of all these instances
  * @param silentMembers the members whose instances are missing
  */

@@ -18,6 +18,7 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.storage.format.StoredMapper;
+import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.SharedWork;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Finds the instances of listeners for operators, by the same rule as rollouts. Thread: any. */
 public final class InstanceFinder implements ListenerInstances.Finder {
@@ -38,11 +40,11 @@ public final class InstanceFinder implements ListenerInstances.Finder {
     private static final Duration KEPT_FOR = Duration.ofSeconds(30);
 
     /** A slower member only prevents the reuse of a result. */
-    private static final long VERSION_TIMEOUT_MS = 500;
+    private static final long DIGEST_TIMEOUT_MS = 500;
 
     private final Observer observer;
     private final Lane searches;
-    private final Question<String, String> registryVersion;
+    private final Question<ObserveInstancesRequest, String> digest;
     private final SharedWork<Set<ListenerIdentity>, ListenerInstances> shared;
     private final Cache<Set<ListenerIdentity>, Kept> kept = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
@@ -52,18 +54,24 @@ public final class InstanceFinder implements ListenerInstances.Finder {
                     listeners.size() + result.instances().byListener().size())
             .build();
 
-    /** A result that is valid while the registry of each member has the version that it had before the search. */
-    private record Kept(Answers<String> versions, ListenerInstances instances) {}
+    /** A result that is valid while the members have the same digests of these instances. */
+    private record Kept(Answers<String> digests, ListenerInstances instances) {}
 
     public InstanceFinder(Observer observer, Registry registry, OtherServers others, Lane searches) {
         this.observer = observer;
         this.searches = searches;
-        this.registryVersion = new Question<>(
+        this.digest = new Question<>(
                 others,
-                "RegistryVersion",
+                "InstancesDigest",
+                Encoding.of(ObserveInstancesRequest.parser()),
                 Encoding.TEXT,
-                Encoding.TEXT,
-                any -> CompletableFuture.completedFuture(registry.epoch() + ":" + registry.changes()));
+                request -> registry.index()
+                        .digestAt(
+                                request.getAddressesList().stream()
+                                        .map(Host::of)
+                                        .collect(Collectors.toSet()),
+                                Set.copyOf(request.getProcessesList()))
+                        .thenApply(Long::toHexString));
         this.shared = new SharedWork<>(searches, this::findUnlessKept);
         searches.every(KEPT_FOR.toMillis(), kept::cleanUp);
     }
@@ -111,25 +119,28 @@ public final class InstanceFinder implements ListenerInstances.Finder {
         return new InstanceOwners(listeners).match(instances, others).owned();
     }
 
+    private CompletableFuture<Answers<String>> digests(ObserveInstancesRequest request) {
+        return digest.askOthersWithin(request, DIGEST_TIMEOUT_MS)
+                .thenCombine(digest.askHere(request), Answers::withOwn);
+    }
+
     private CompletableFuture<ListenerInstances> findUnlessKept(Set<ListenerIdentity> listeners) {
-        return registryVersion
-                .askOthersWithin("", VERSION_TIMEOUT_MS)
-                .thenCombine(registryVersion.askHere(""), Answers::withOwn)
+        return digests(request(listeners))
                 .thenComposeAsync(
-                        versions -> {
+                        digests -> {
                             Kept last = kept.getIfPresent(listeners);
-                            return last != null && last.versions().equals(versions)
+                            return last != null && last.digests().equals(digests)
                                     ? CompletableFuture.completedFuture(last.instances())
-                                    : search(listeners, versions);
+                                    : search(listeners, digests);
                         },
                         searches);
     }
 
-    private CompletableFuture<ListenerInstances> search(Set<ListenerIdentity> listeners, Answers<String> versions) {
+    private CompletableFuture<ListenerInstances> search(Set<ListenerIdentity> listeners, Answers<String> digests) {
         kept.invalidate(listeners);
         return observer.instances()
                 .askAll(request(listeners))
-                .thenApplyAsync(
+                .thenComposeAsync(
                         answers -> {
                             List<ObservedInstance> all = answers.values().stream()
                                     .flatMap(each -> each.getRegisteredList().stream())
@@ -140,10 +151,20 @@ public final class InstanceFinder implements ListenerInstances.Finder {
                                             .putAll(join(listeners, all, List.of()))
                                             .build(),
                                     answers.silent());
-                            if (versions.failed().isEmpty() && answers.silent().equals(versions.silent())) {
-                                kept.put(listeners, new Kept(versions, found));
+                            if (!digests.failed().isEmpty() || !answers.silent().equals(digests.silent())) {
+                                return CompletableFuture.completedFuture(found);
                             }
-                            return found;
+                            // A change during the search could be undone later, which would bring the first digests
+                            // back.
+                            return digests(request(listeners))
+                                    .thenApplyAsync(
+                                            after -> {
+                                                if (after.equals(digests)) {
+                                                    kept.put(listeners, new Kept(digests, found));
+                                                }
+                                                return found;
+                                            },
+                                            searches);
                         },
                         searches);
     }

@@ -32,6 +32,11 @@ public final class Digest {
         return mix(hash);
     }
 
+    /** The digest of any string. */
+    public static long ofText(String text) {
+        return mix(add(FNV_OFFSET, text));
+    }
+
     private static long addTerminated(long hash, String text) {
         return addByte(add(hash, text), 0);
     }

@@ -3,6 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.ClientInfo;
+import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.text.Host;
@@ -12,8 +13,11 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances of a shard by place, which is a canonical host or a process ID. A change only marks its service, and the
@@ -22,12 +26,38 @@ import java.util.function.Consumer;
 final class HostIndex {
     private final RegistryIndex index;
     private final RegistryShard shard;
-    private final Map<String, Map<ServiceName, List<InstanceKey>>> byPlace = new HashMap<>();
+    private final Map<String, Place> byPlace = new HashMap<>();
     private final Map<ServiceName, List<String>> placesOfService = new HashMap<>();
     private final Set<ServiceName> changed = new HashSet<>();
 
     /** The services that were never read. Concurrent lookups share it, so each is read once. */
     private final Iterator<ServiceName> unread;
+
+    /** The instances of one service at one place. */
+    private record Entry(List<InstanceKey> keys, long digest) {}
+
+    private static final class Place {
+        private final Map<ServiceName, Entry> services = new HashMap<>(2);
+
+        /** The sum of those of the services. */
+        private long digest;
+
+        void add(ServiceName name, List<Registration> claims) {
+            Entry entry = new Entry(
+                    List.copyOf(
+                            claims.stream().map(each -> each.instance().key()).toList()),
+                    claims.stream().mapToLong(HostIndex::digestOf).sum());
+            services.put(name, entry);
+            digest += entry.digest();
+        }
+
+        /** Returns null if the place is then empty. */
+        @Nullable
+        Place remove(ServiceName name) {
+            digest -= Objects.requireNonNull(services.remove(name)).digest();
+            return services.isEmpty() ? null : this;
+        }
+    }
 
     HostIndex(RegistryIndex index, RegistryShard shard) {
         this.index = index;
@@ -60,6 +90,20 @@ final class HostIndex {
                         done)));
     }
 
+    /** See {@link RegistryIndex#digestAt}. */
+    void digest(List<String> places, LongConsumer done) {
+        long[] sum = {0};
+        update(() -> index.inSlices(
+                shard,
+                places.iterator(),
+                name -> {
+                    Place place = byPlace.get(name);
+                    sum[0] += place == null ? 0 : place.digest;
+                    return 1;
+                },
+                () -> done.accept(sum[0])));
+    }
+
     private void update(Runnable done) {
         index.inSlices(
                 shard,
@@ -72,26 +116,22 @@ final class HostIndex {
     private int read(ServiceName name) {
         changed.remove(name);
         for (String place : placesOfService.getOrDefault(name, List.of())) {
-            byPlace.computeIfPresent(place, (same, services) -> {
-                services.remove(name);
-                return services.isEmpty() ? null : services;
-            });
+            byPlace.computeIfPresent(place, (same, present) -> present.remove(name));
         }
         placesOfService.remove(name);
         ServiceState service = shard.find(name);
         if (service == null || service.claimCount() == 0) {
             return 1;
         }
-        Map<String, List<InstanceKey>> keys = new HashMap<>();
+        Map<String, List<Registration>> claims = new HashMap<>();
         for (Registration claim : service.instances().newest()) {
             for (String place : placesOf(claim)) {
-                keys.computeIfAbsent(place, first -> new ArrayList<>(1))
-                        .add(claim.instance().key());
+                claims.computeIfAbsent(place, first -> new ArrayList<>(1)).add(claim);
             }
         }
-        keys.forEach((place, all) ->
-                byPlace.computeIfAbsent(place, first -> new HashMap<>(2)).put(name, List.copyOf(all)));
-        placesOfService.put(name, List.copyOf(keys.keySet()));
+        claims.forEach((place, all) ->
+                byPlace.computeIfAbsent(place, first -> new Place()).add(name, all));
+        placesOfService.put(name, List.copyOf(claims.keySet()));
         return 1 + service.claimCount();
     }
 
@@ -112,10 +152,28 @@ final class HostIndex {
         return places;
     }
 
+    private static long digestOf(Registration claim) {
+        if (claim.isRemote()) {
+            return 0;
+        }
+        ClientInfo client = claim.client().info();
+        String identity = String.join(
+                "\0",
+                claim.service().toString(),
+                claim.instance().key().toString(),
+                claim.application(),
+                claim.client().principal(),
+                client.app(),
+                client.ownHost(),
+                client.process());
+        return Digest.ofText(identity);
+    }
+
     private int collect(String place, Map<ServiceName, List<List<InstanceKey>>> found) {
-        Map<ServiceName, List<InstanceKey>> services = byPlace.getOrDefault(place, Map.of());
-        services.forEach((name, keys) ->
-                found.computeIfAbsent(name, first -> new ArrayList<>()).add(keys));
+        Place present = byPlace.get(place);
+        Map<ServiceName, Entry> services = present == null ? Map.of() : present.services;
+        services.forEach((name, entry) ->
+                found.computeIfAbsent(name, first -> new ArrayList<>()).add(entry.keys()));
         return 1 + services.size();
     }
 

@@ -29,7 +29,7 @@ public final class RegistryIndex {
     /** Services and registrations in one slice: about a millisecond. */
     private static final int SLICE = 4_000;
 
-    /** At up to 400 bytes for each registration, the hosts take a fifth of the heap. A larger registry is scanned. */
+    /** At about 400 bytes for each registration, the hosts take a fifth of the heap. A larger registry is scanned. */
     private static final long MAX_CLAIMS = Runtime.getRuntime().maxMemory() / 2_000;
 
     private final Registry registry;
@@ -60,17 +60,36 @@ public final class RegistryIndex {
      */
     public <T> CompletableFuture<List<T>> at(
             Set<Host> hosts, Set<String> processes, BiConsumer<ScannedService, Consumer<T>> visitor) {
-        List<String> places = new ArrayList<>(processes);
-        for (Host host : hosts) {
-            places.add(host.toString());
-            places.add(HostIndex.registeredFrom(host.toString()));
-        }
-        return atPlaces(places, visitor);
+        return atPlaces(places(hosts, processes), visitor);
     }
 
     /** The same by the addresses of the instances alone. */
     public <T> CompletableFuture<List<T>> at(Set<Host> hosts, BiConsumer<ScannedService, Consumer<T>> visitor) {
         return atPlaces(hosts.stream().map(Host::toString).toList(), visitor);
+    }
+
+    /**
+     * A digest of the instances that this server's clients have at these hosts or in these processes: their addresses,
+     * applications and clients, but not their health or other values. It reads only the services that have changed.
+     */
+    public CompletableFuture<Long> digestAt(Set<Host> hosts, Set<String> processes) {
+        if (registry.stats().claims() > MAX_CLAIMS) {
+            return CompletableFuture.completedFuture(Long.reverse(registry.epoch()) + registry.changes());
+        }
+        List<String> places = places(hosts, processes);
+        return RegistryShard.<Long>copyAll(
+                        registry.shards(),
+                        (shard, done) -> of(shard).hosts().digest(places, sum -> done.accept(List.of(sum))))
+                .thenApply(all -> all.stream().reduce(0L, Long::sum));
+    }
+
+    private static List<String> places(Set<Host> hosts, Set<String> processes) {
+        List<String> places = new ArrayList<>(processes);
+        for (Host host : hosts) {
+            places.add(host.toString());
+            places.add(HostIndex.registeredFrom(host.toString()));
+        }
+        return places;
     }
 
     private <T> CompletableFuture<List<T>> atPlaces(

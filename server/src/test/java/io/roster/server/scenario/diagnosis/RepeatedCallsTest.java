@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 @Tag("gate")
 class RepeatedCallsTest extends Sites {
     private static final int OTHER_SERVICES = 100;
+    private static final int OWN_INSTANCES = 100;
 
     @Test
     void aRepeatedCallSeesAChangeWithoutReadingOtherServices() throws IOException {
@@ -73,18 +74,23 @@ class RepeatedCallsTest extends Sites {
     }
 
     @Test
-    void theInstancesOfListenersAreKeptUntilAnyMemberChanges() throws IOException {
+    void theInstancesOfListenersAreKeptUntilTheyChangeOnAnyMember() throws IOException {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of());
         Site asked = members.get(0);
         Site.eventually(() -> asked.publish("db", "good"));
         opened(new JudgingListener(asked, "db", "shop", "127.0.0.9"));
         asked.awaitMembers(3);
+        for (int port = 1; port <= OWN_INSTANCES; port++) {
+            asked.register("shop", port);
+        }
 
         for (int i = 0; i < members.size(); i++) {
-            Site.eventually(
-                    () -> assertThat(visits(asked, () -> reached(asked))).isZero());
+            Site.eventually(() -> {
+                asked.register("other", Site.instance(80).setIp("127.0.1.1").putMetadata("at", "" + System.nanoTime()));
+                assertThat(visits(asked, () -> reached(asked))).isLessThan(OWN_INSTANCES);
+            });
             members.get(i).register("orders" + i, 80);
-            assertThat(reached(asked).getTotal()).isEqualTo(i + 1);
+            assertThat(reached(asked).getTotal()).isEqualTo(i + 2);
         }
     }
 
