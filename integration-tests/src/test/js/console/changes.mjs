@@ -34,7 +34,12 @@ await click('Publish');
 await dialog.getByText('Listeners without a known service: 1.').waitFor();
 assert.deepEqual(await dialog.getByRole('list', { name: 'Services' }).getByRole('listitem').allInnerTexts(),
   ['billing 1 instance', 'orders 2 instances']);
+const repeated = [];
+page.on('request', (request) => /ListListeners|ListReachedServices/.test(request.url()) && repeated.push(request.url()));
 await look('publish');
+// The page behind the dialog reads the history at each tick.
+for (let tick = 0; tick < 4; tick++) await page.waitForResponse(/Config\/History/);
+assert.deepEqual(repeated, []);
 await dialog.getByRole('button', { name: 'Publish', exact: true }).click();
 await page.getByRole('alert').getByText('billing at 127.0.0.13:8080, orders at 127.0.0.11:8080').waitFor();
 await page.getByRole('tab', { name: 'Listeners' }).click();

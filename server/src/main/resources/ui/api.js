@@ -203,12 +203,19 @@ document.addEventListener('visibilitychange', () => {
   connect();
 });
 
+/** Calls whose cost grows with the registry. A page rests after each, for a multiple of the time that it took. */
+const COSTLY = ['Config/ListListeners', 'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient'];
+const BUSY_MS = 100;
+const REST_FACTOR = 20;
+const MAX_REST_MS = 10_000;
+
 /** Fields that only search or page a list. While they change, the list stays on the screen. */
 const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize'];
 
 /**
  * The answer to a call as { data, error, reload }. It is read again after each change or, with 'tick', every second; not with
- * 'never'. A null request makes no call. The data never belongs to another namespace or subject.
+ * 'never', and with 'once' only until it has succeeded. A null request makes no call.
+ * The data never belongs to another namespace or subject.
  *
  * @param {string} method
  * @param {object | null} request
@@ -221,6 +228,8 @@ export function useCall(method, request = {}, when = 'change', how = call) {
     let isOpen = true;
     let isRunning = false;
     let isDue = false;
+    let restsUntilMs = 0;
+    let timer = 0;
     let data;
     const load = async () => {
       if (isRunning) {
@@ -228,25 +237,37 @@ export function useCall(method, request = {}, when = 'change', how = call) {
         return;
       }
       isRunning = true;
+      const startMs = performance.now();
       try {
         data = await how(method, request);
         if (isOpen) setState({ subject, data, reload: load });
       } catch (error) {
         if (isOpen) setState({ subject, data, error, reload: load });
       }
+      const endMs = performance.now();
+      restsUntilMs = endMs + Math.min(REST_FACTOR * (endMs - startMs), MAX_REST_MS);
       isRunning = false;
       if (isDue && isOpen) {
         isDue = false;
         load();
       }
     };
+    const loadAfterRest = () => {
+      clearTimeout(timer);
+      const restMs = isRunning ? BUSY_MS : restsUntilMs - performance.now();
+      if (restMs > 0) timer = setTimeout(loadAfterRest, restMs);
+      else load();
+    };
+    const repeat = COSTLY.includes(method) ? loadAfterRest : load;
     load();
     const stop = onEvent((event) => {
-      if (when !== 'never' && (event === 'change' || event === 'connected' || event === when)) load();
+      if (when === 'never' || (when === 'once' && (data || isRunning))) return;
+      if (event === 'change' || event === 'connected' || (event === 'tick' && when !== 'change')) repeat();
     });
     return () => {
       isOpen = false;
       stop();
+      clearTimeout(timer);
     };
   }, [method, JSON.stringify(request), when]);
   return state.subject === subject ? state : { reload: () => {} };

@@ -46,7 +46,7 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
     onChange({ gray, rule: kinds[kind].complete.test(value) ? rule : undefined });
   }, [fields]);
   /** @type {import('./config-listeners.js').Listener[]} */
-  const listeners = useOperatorCall('Config/ListListeners', { key: configKey }).data?.listeners ?? [];
+  const listeners = useOperatorCall('Config/ListListeners', { key: configKey }, 'once').data?.listeners ?? [];
   /** @type {Record<string, string[]>} */
   const offered = {
     label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`),

@@ -96,7 +96,7 @@ export function Listeners({ config }) {
  * @param {{ config: ConfigState, mode: 'all' | 'canary' | 'gray' | 'delete', gray?: string, rule?: GrayRule }} props
  */
 export function Recipients({ config, mode, gray, rule }) {
-  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key, rule });
+  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key, rule }, 'once');
   /** @type {Listener[]} */
   const listeners = data?.listeners ?? [];
   const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);
@@ -105,7 +105,7 @@ export function Recipients({ config, mode, gray, rule }) {
     .sort((one, other) => compare(sortKey(nameText(nameOf(one))), sortKey(nameText(nameOf(other)))));
   const numbers = [count(reached.length), count(listeners.length)];
   return html`<${Failure} error=${error ?? incomplete(data)} />
-    <${ReachedServices} configKey=${config.key} rule=${rule} gray=${gray} deletion=${mode === 'delete'} />
+    <${ReachedServices} configKey=${config.key} rule=${rule} gray=${gray} deletion=${mode === 'delete'} when="once" />
     ${isDenied && html`<${Denied} />`}
     ${data?.inheritingNamespaces && html`<div class="notice">
       ${t('It also reaches the inheriting namespaces {0}. The list below omits their listeners.',

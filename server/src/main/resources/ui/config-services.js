@@ -18,9 +18,9 @@ function Entry({ service, instances, namespace }) {
     ${[...place, t('{0} {0|instance|instances}', count(instances))].filter(Boolean).join(' · ')}</li>`;
 }
 
-/** @param {{ configKey: ConfigKey, rule?: GrayRule, gray?: string, deletion?: boolean }} props */
-export function ReachedServices({ configKey: key, rule, gray, deletion }) {
-  const { data, error } = useOperatorCall('Overview/ListReachedServices', { key, rule, gray, deletion });
+/** @param {{ configKey: ConfigKey, rule?: GrayRule, gray?: string, deletion?: boolean, when?: 'tick' | 'once' }} props */
+export function ReachedServices({ configKey: key, rule, gray, deletion, when }) {
+  const { data, error } = useOperatorCall('Overview/ListReachedServices', { key, rule, gray, deletion }, when);
   if (error) return html`<p class="warn">${t('The services that a change reaches are unknown.')}</p>`;
   if (!data) return null;
   /** @type {{ services?: Reached[], total?: number, otherListeners?: number }} */

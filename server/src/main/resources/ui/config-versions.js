@@ -42,10 +42,11 @@ export const chosenType = ({ type = '' }) => (type === 'text' ? '' : type);
  * Polls a call that the user's role may not permit. It stops at a denial, since each one is written to the audit log.
  * @param {string} method
  * @param {object} request
+ * @param {'tick' | 'once'} when a dialog loads only once
  */
-export function useOperatorCall(method, request) {
+export function useOperatorCall(method, request, when = 'tick') {
   const [wasDenied, setDenied] = useState(false);
-  const result = useCall(method, wasDenied ? null : request, 'tick');
+  const result = useCall(method, wasDenied ? null : request, when);
   const isDenied = wasDenied || result.error?.code === 'permission_denied';
   useEffect(() => setDenied(isDenied), [isDenied]);
   return isDenied ? { isDenied } : result;
