@@ -542,6 +542,7 @@ public final class ServiceState {
     /** Counts as a change of the service, so that the {@link RegistryIndex} reads it again. Any thread. */
     void onClientIdentityChanged(Registration claim) {
         observer.loop().execute(() -> {
+            onClientUpdated(claim);
             if (isNewest(claim)) {
                 list.changes();
             }
