@@ -97,4 +97,9 @@ final class Commands implements CommandLog.Applier {
     public void checkWritten(byte[] command) throws IOException {
         check(command);
     }
+
+    @Override
+    public long diskCapacity() {
+        return 1L << 30;
+    }
 }

@@ -45,6 +45,22 @@ class LogHealthTest {
     }
 
     @Test
+    void aMemberKnowsTheDisksOfTheOthersEvenWhileTheyAreDown(@TempDir Path folder) throws Exception {
+        try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
+            logs.openAll();
+            Member member = logs.members().get(0);
+            List<Long> told =
+                    List.of(member.commands().diskCapacity(), member.commands().diskCapacity());
+            eventually(() -> member.log().otherDiskCapacities().equals(told));
+
+            logs.disconnect(member);
+            eventually(() -> member.log().view().problem().contains("has not heard"));
+
+            assertThat(member.log().otherDiskCapacities()).isEqualTo(told);
+        }
+    }
+
+    @Test
     void aLeaderThatLosesItsQuorumReportsOnlyThisOutage(@TempDir Path folder) throws Exception {
         try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
             logs.openAll();
