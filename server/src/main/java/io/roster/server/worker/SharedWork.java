@@ -82,8 +82,8 @@ public final class SharedWork<K, V> {
             calls = waiting.removeAll(key);
             running.add(key);
         }
-        var unused = lane.submit(() -> work.apply(key))
-                .thenCompose(Function.identity())
+        var unused = CompletableFuture.completedFuture(key)
+                .thenComposeAsync(work, lane)
                 .thenAcceptAsync(shared -> calls.forEach(each -> each.complete(shared)), lane)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
