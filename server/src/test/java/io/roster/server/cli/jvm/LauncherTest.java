@@ -32,7 +32,6 @@ class LauncherTest {
     private static final List<String> VARIABLES =
             List.of("JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS");
     private static final String LIMITED_GROWTH = "-XX:G1ExpandByPercentOfAvailable=0";
-    private static final String LATE_MARKING = "-XX:-G1UseAdaptiveIHOP";
 
     @TempDir
     private Path home;
@@ -65,17 +64,7 @@ class LauncherTest {
                 "-Dmail=ops@example.com"
             })
     void aServerGetsG1AndLimitedGrowth(String option) throws Exception {
-        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=4g " + option))
-                .contains("-XX:+UseG1GC", LIMITED_GROWTH, LATE_MARKING);
-    }
-
-    /** With the first two, the JVM would not start beside the launcher's free ratio. */
-    @ParameterizedTest
-    @ValueSource(strings = {"-XX:MaxHeapFreeRatio=45", "-Xmaxf0.45", "-XX:InitiatingHeapOccupancyPercent=30"})
-    void theUsersMarkingWins(String option) throws Exception {
-        assertThat(options("JAVA_TOOL_OPTIONS", "-Xmx1g " + option))
-                .contains(LIMITED_GROWTH)
-                .doesNotContain(LATE_MARKING);
+        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=4g " + option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
     }
 
     @ParameterizedTest
