@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.SearchWord;
 import io.roster.server.core.model.ServiceName;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public record ServiceSearch(
             String app = isOperator ? claim.client().info().app() : "";
             if (service.isNewest(claim)
                     && (shown != null || isOperator)
-                    && (matchesAll(open, shown == null ? claim.instance() : shown, app)
+                    && (matchesAll(open, shown == null ? overridden(service, claim) : shown, app)
                             || (!claim.otherKeys().isEmpty() && matchesAll(open, claim.sent(), app)))) {
                 String problem = problem(claim, shown);
                 if (!hasProblem || !problem.isEmpty()) {
@@ -114,6 +115,11 @@ public record ServiceSearch(
                                 .limit(MAX_INSTANCES)
                                 .toList(),
                         matches.size());
+    }
+
+    private static Instance overridden(ServiceState service, Registration claim) {
+        InstanceOverride override = service.controls().overrideOf(claim);
+        return override == null ? claim.instance() : override.applyTo(claim.instance());
     }
 
     private static boolean matchesAll(List<SearchWord> words, Instance instance, String app) {

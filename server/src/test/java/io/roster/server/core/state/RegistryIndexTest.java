@@ -4,10 +4,17 @@ package io.roster.server.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.SearchWord;
+import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.outcome.Ack;
 import io.roster.server.text.Host;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +81,25 @@ class RegistryIndexTest {
         IntStream.range(1, 20).forEach(this::visitsOf);
         assertThat(visitsOf(19)).isZero();
         assertThat(visitsOf(0)).isPositive();
+    }
+
+    @Test
+    void aSearchFindsADisabledInstanceByItsOverriddenMetadata() {
+        Instance instance = Instance.of("10.0.0.1", 80);
+        node.provider("shop").registers("orders", instance);
+        node.commands()
+                .write(
+                        new SetOverride(
+                                InstanceText.service("orders"),
+                                instance.key(),
+                                new InstanceOverride(false, null, Map.of("v", "blue")),
+                                SetOverride.Condition.ALWAYS),
+                        Ack.ignored());
+        node.settle();
+
+        var search = new ServiceSearch(any -> true, any -> true, List.of(new SearchWord("v=blue")), false, null, 10);
+
+        assertThat(result(search.in(node.registry())).total()).isOne();
     }
 
     private long visitsOf(int filter) {
