@@ -151,6 +151,10 @@ final class DiskReserve {
     /** Returns why there is no room for these bytes; empty if there is. */
     private synchronized String makeRoom(long bytes) {
         cleanUp(bytes);
+        long missing = bytes - measure().here();
+        if (missing > 0) {
+            budget.whileFreeing(missing, () -> cleanUp(bytes));
+        }
         return shortage(bytes);
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryBudget {
 
-    /** If other files fill a disk, dropping less than this would lose the history and gain nothing. */
+    /** If other files fill a disk, dropping less than this would gain little, so only a waiting publish does it. */
     private static final long MIN_DISK_BYTES = 4L << 20;
 
     private static final int SHOWN_SECONDS = 3_600;
@@ -31,6 +31,9 @@ final class HistoryBudget {
 
     /** What the smallest disk has for configurations. */
     private volatile long diskBytes = Long.MAX_VALUE;
+
+    /** Lowers the budget while a publish waits for the space of old versions. */
+    private volatile long maxDiskBytes = Long.MAX_VALUE;
 
     private volatile String problem = "";
     private OldVersions.Drops seen = OldVersions.Drops.NONE;
@@ -44,6 +47,19 @@ final class HistoryBudget {
 
     void onDiskMeasured(long forConfigs) {
         diskBytes = forConfigs;
+    }
+
+    /** Runs a task with a budget that frees these bytes, or does nothing if the old versions are too small for that. */
+    void whileFreeing(long bytes, Runnable task) {
+        long left = state.get().configs().oldVersions().size().disk() - bytes;
+        if (left >= 0) {
+            maxDiskBytes = left;
+            try {
+                task.run();
+            } finally {
+                maxDiskBytes = Long.MAX_VALUE;
+            }
+        }
     }
 
     /**
@@ -75,9 +91,8 @@ final class HistoryBudget {
         long memory = Math.max(
                 0,
                 configs.memory().max() - configs.oldVersions().protectedSize().memory());
-        long disk = Math.max(
-                MIN_DISK_BYTES,
-                diskBytes - configs.oldVersions().protectedSize().disk());
+        long spare = diskBytes - configs.oldVersions().protectedSize().disk();
+        long disk = Math.min(maxDiskBytes, Math.max(MIN_DISK_BYTES, spare));
         return configured == null
                 ? new HistorySize(memory, disk)
                 : new HistorySize(Math.min(memory, configured.memory()), Math.min(disk, configured.disk()));

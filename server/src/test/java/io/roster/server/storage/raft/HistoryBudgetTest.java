@@ -19,6 +19,7 @@ import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store with little memory or a small disk. The files are real; only the size of their disk is made up. */
@@ -139,6 +142,35 @@ class HistoryBudgetTest {
         diskSize = 64 * MIB;
         publish("more", MIB);
         assertThat(problemsAfter(1)).isEmpty();
+    }
+
+    @Test
+    @Tag("server")
+    @Tag("gate")
+    void evenASmallHistoryGivesWayToAPublish() throws IOException {
+        open(MIB, RatisLog::open);
+        IntStream.range(0, 5).forEach(i -> publish("a", MIB));
+        store().configs().contents().close();
+        Objects.requireNonNull(log).takeSnapshot();
+        diskSize = used() + 8 * MIB;
+        problemsAfter(1);
+        assertThat(versions("a")).isEqualTo(5);
+
+        publish("b", MIB);
+
+        assertThat(versions("a")).isBetween(2, 4);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @Tag("server")
+    void noMappingKeepsTheSpaceOfASnapshotInUse() throws IOException {
+        open(MIB, RatisLog::open);
+        publish("a", MIB);
+
+        Objects.requireNonNull(log).takeSnapshot();
+
+        assertThat(Files.readAllLines(Path.of("/proc/self/maps"))).noneMatch(line -> line.contains(folder.toString()));
     }
 
     private void open(long memory, CommandLog.Opener opener) throws IOException {

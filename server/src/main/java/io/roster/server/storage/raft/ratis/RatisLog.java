@@ -138,7 +138,7 @@ public final class RatisLog implements CommandLog {
     /** Ratis ignores a snapshot whose own checksum file is missing or damaged. Other servers compare the checksum. */
     private static void prepareChecksum(File snapshot, LogPeers peers) throws IOException {
         if (peers.canGrow() || !hasChecksum(snapshot)) {
-            MD5FileUtil.computeAndSaveMd5ForFile(snapshot);
+            SnapshotChecksum.save(snapshot);
         }
     }
 

@@ -1,0 +1,28 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft.ratis;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.util.MD5FileUtil;
+
+/**
+ * Writes the checksum file that Ratis needs beside a snapshot. Ratis's own method maps the snapshot into memory, so its
+ * disk space would stay in use after its deletion, until a garbage collection. Thread: any that may wait for the disk.
+ */
+final class SnapshotChecksum {
+    private SnapshotChecksum() {}
+
+    static MD5Hash save(File snapshot) throws IOException {
+        MessageDigest digest = MD5FileUtil.newMD5();
+        Files.copy(snapshot.toPath(), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        MD5Hash checksum = MD5Hash.newInstance(digest.digest());
+        MD5FileUtil.saveMD5File(snapshot, checksum);
+        return checksum;
+    }
+}
