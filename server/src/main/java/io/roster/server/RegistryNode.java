@@ -149,7 +149,7 @@ public final class RegistryNode implements AutoCloseable {
         lists.onGraceStarted(startupGrace::remainingMs);
         startupGrace.start(lists::isIncomplete);
         fanouts.returning().onStart(startupGrace::isOver);
-        if (earlier == EarlierState.RESTORED || earlier == EarlierState.OUTDATED) {
+        if (earlier.isRestored()) {
             fanouts.returning().onEarlierRun();
         }
         long periodMs = settings.healthCheckPeriodMs();

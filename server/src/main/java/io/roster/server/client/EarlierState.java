@@ -14,5 +14,10 @@ public enum EarlierState {
      */
     OUTDATED,
     /** There is no snapshot that can be used: instances are missing until their clients register them again. */
-    UNKNOWN
+    UNKNOWN;
+
+    /** Whether the registry was restored, even if without its last changes. */
+    public boolean isRestored() {
+        return this == RESTORED || this == OUTDATED;
+    }
 }

@@ -41,6 +41,9 @@ final class MemberRuns {
 
     private long secondHandMs;
 
+    /** The registrations of that copy, until the member itself has sent its own. */
+    private @Nullable Mirror secondHandRun;
+
     /** The member's latest runs. */
     private final Queue<Long> epochs = EvictingQueue.create(100);
 
@@ -80,6 +83,11 @@ final class MemberRuns {
     void onComplete(Mirror copied) {
         completeEpoch = copied.epoch();
         lost.onComplete(completeEpoch);
+        if (secondHandRun != null && secondHandRun.epoch() != completeEpoch && known.getRestored()) {
+            // The member saves a removal before it acknowledges it, while a saved replica can be a second behind.
+            secondHandRun.replace(List.of(), loop);
+        }
+        secondHandRun = null;
     }
 
     /** Whether this server has ever had all registrations from the member itself. */
@@ -108,7 +116,8 @@ final class MemberRuns {
         secondHand = copy.get(0).toBuilder().setSecondHand(true).build();
         secondHandMs = loop.nowMs();
         lost.keep();
-        mirrorOf(secondHand.getEpoch()).replace(copy, loop);
+        secondHandRun = mirrorOf(secondHand.getEpoch());
+        secondHandRun.replace(copy, loop);
     }
 
     /** Ends the clients whose time is over; see {@link Link#check}. */

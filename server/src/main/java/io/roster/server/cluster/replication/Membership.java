@@ -122,6 +122,7 @@ public final class Membership {
                 feeds.all(),
                 () -> start.toBuilder()
                         .setTokenKey(ByteString.copyFrom(access.authenticator().tokenKey()))
+                        .setRestored(registry.lists().states().earlier().isRestored())
                         .build(),
                 nodeName -> view.owner(nodeName),
                 member -> links().onFollower(member),

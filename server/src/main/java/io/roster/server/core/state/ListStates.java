@@ -111,7 +111,7 @@ public final class ListStates {
 
     /** Whether the snapshot or the other members have told this server which clients will return. */
     public synchronized boolean knowsEarlierClients() {
-        return hasJoinedRunningCluster || earlier == EarlierState.RESTORED || earlier == EarlierState.OUTDATED;
+        return hasJoinedRunningCluster || earlier.isRestored();
     }
 
     /** Whether registrations of this server's own earlier run may be missing. */

@@ -5,6 +5,7 @@ package io.roster.server.cluster.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.server.client.EarlierState;
 import io.roster.server.core.model.Instance;
 import io.roster.server.fixture.Eventually;
 import io.roster.server.worker.Workers;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member 0 saves the registrations of the others, and starts alone after all have crashed. */
 class SavedCopiesTest {
@@ -54,6 +57,32 @@ class SavedCopiesTest {
                     .hasSize(3)
                     .containsExactlyElementsOf(listed);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSavedReplicaIsListedUntilItsMemberReturnsWithItsOwnState(boolean hasOwnState) {
+        var provider = cluster.node(1).provider("a");
+        provider.registers("s", "10.0.0.1:80", "10.0.0.2:80");
+        cluster.pass(1_000);
+        TestCluster.Disk behind = cluster.save(0);
+        provider.deregisters("s", "10.0.0.1:80");
+        cluster.settle();
+        TestCluster.Disk own = cluster.save(1);
+        List.of(0, 1, 2).forEach(cluster::kill);
+        cluster.start(0, behind);
+        cluster.pass(15_000);
+        assertThat(cluster.node(0).list("s")).hasSize(2);
+
+        cluster.start(1, hasOwnState ? own : TestCluster.Disk.EMPTY);
+        cluster.node(1)
+                .registry()
+                .lists()
+                .states()
+                .onRestored(hasOwnState ? EarlierState.OUTDATED : EarlierState.UNKNOWN);
+        cluster.pass(3_000);
+
+        assertThat(cluster.node(0).list("s")).contains("10.0.0.2:80").hasSize(hasOwnState ? 1 : 2);
     }
 
     /** A save waits for the loops, which this thread runs once the other one no longer posts to them. */
