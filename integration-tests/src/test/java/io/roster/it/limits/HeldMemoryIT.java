@@ -240,7 +240,7 @@ class HeldMemoryIT {
     }
 
     private boolean publishSchema(String user, int number) throws Exception {
-        String form = "group=G&content=x&dataId=" + user + number % 40 + "&schema=" + text(32_700);
+        String form = "group=G&content=x&dataId=" + user + "-" + number + "&schema=" + text(32_700);
         return status(request(user, "/v1/cs/configs", form).build()) == 200;
     }
 
