@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -46,6 +47,10 @@ class ReleasedClusterIT {
     ReleasedState state;
 
     private final Properties facts = new Properties();
+
+    /** Read right after the start: the recorded canary never reconnects, so a rollback follows after 30 s. */
+    private final List<JsonNode> rollouts = new ArrayList<>();
+
     private Path folder;
     private Map<String, String> clock;
     private RecordedCluster cluster;
@@ -67,6 +72,10 @@ class ReleasedClusterIT {
         state.unzip(RecordedCluster.ARCHIVE, folder);
         assertThat(cluster.data(0).resolve("configs/packs")).isDirectoryContaining("glob:**.pack");
         cluster.start(state, clock);
+        rollouts.clear();
+        for (TextClient member : cluster.clients()) {
+            rollouts.add(member.require("roster.v1.Config/GetRollout {key:{dataId:'pool.yaml'}}"));
+        }
     }
 
     @AfterParameterizedClassInvocation(injectArguments = false)
@@ -100,9 +109,9 @@ class ReleasedClusterIT {
     }
 
     @Test
-    void theRolloutKeepsItsStepItsDeadlineAndItsCanary() throws Exception {
-        for (TextClient member : cluster.clients()) {
-            JsonNode rollout = member.require("roster.v1.Config/GetRollout {key:{dataId:'pool.yaml'}}");
+    void theRolloutKeepsItsStepItsDeadlineAndItsCanary() {
+        assertThat(rollouts).hasSameSizeAs(cluster.clients());
+        for (JsonNode rollout : rollouts) {
             assertThat(rollout.path("state").asText()).as("%s", rollout).isEqualTo("STATE_RUNNING");
             assertThat(rollout.path("percent").asInt()).isEqualTo(50);
             assertThat(rollout.path("deadlineMs").asLong()).isEqualTo(7_200_000);
