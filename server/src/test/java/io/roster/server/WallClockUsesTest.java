@@ -42,7 +42,7 @@ class WallClockUsesTest {
             HttpConnections InstanceCalls LogLine LogPreparation Main NacosClientCalls NacosConnection
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
             ReplicaOwners RolloutChecks ScrapeTargets ServerBase ServiceDirectory ServiceSnapshot SetupBody
-            SnapshotStore StateText TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
+            SnapshotReader StateText TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
             InstanceStates
             """;
 
