@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +11,11 @@ import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.server.DiskImage;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.reference.Api;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,14 +92,20 @@ class RegistryCrashIT {
         }
     }
 
-    private void registerAll(Path data) throws InterruptedException {
+    private void registerAll(Path data) {
         IntStream.rangeClosed(1, INSTANCES).forEach(each -> register(each, 0));
         awaitSaved(data);
     }
 
-    /** The note of unsaved changes appears only after their acknowledgement. */
-    private static void awaitSaved(Path data) throws InterruptedException {
-        Thread.sleep(500);
+    /** Registers one more instance. Once the files have it, a save of all earlier changes has begun. */
+    private void awaitSaved(Path data) {
+        int last = Collections.max(versions.keySet()) + 1;
+        register(last, 0);
+        await().atMost(Timeouts.PROCESS)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> (Files.readString(data.resolve("registry.journal"), ISO_8859_1)
+                                + Files.readString(data.resolve("registry.snapshot"), ISO_8859_1))
+                        .contains("127.0.0.9:" + last + "#true"));
         RosterProcess.awaitSavedState(data);
     }
 
