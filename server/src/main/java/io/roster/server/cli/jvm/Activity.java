@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells an idle process from a working one by how much it allocates. Unlike CPU time or the time between collections,
+ * Detects whether the process is idle, by how much it allocates. Unlike CPU time or the time between collections,
  * this depends on neither the machine nor the size of the heap. Used by one thread.
  */
 final class Activity {

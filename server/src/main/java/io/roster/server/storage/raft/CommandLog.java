@@ -69,7 +69,7 @@ public interface CommandLog extends AutoCloseable {
         return view().clusterVersion();
     }
 
-    /** The last {@link Applier#diskCapacity} of each other member; {@code Long.MAX_VALUE} for one that has told none. */
+    /** The last {@link Applier#diskCapacity} of each other member; {@code Long.MAX_VALUE} if it is unknown. */
     default List<Long> otherDiskCapacities() {
         return List.of();
     }

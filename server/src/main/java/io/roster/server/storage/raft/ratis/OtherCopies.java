@@ -171,7 +171,7 @@ final class OtherCopies {
                 .reduce(lowest, Math::min);
     }
 
-    /** One for each other member; {@code Long.MAX_VALUE} if it has told none. */
+    /** One for each other member; {@code Long.MAX_VALUE} if its size is unknown. */
     List<Long> diskCapacities() {
         return peers.others().stream()
                 .map(member -> diskCapacities.getOrDefault(member, Long.MAX_VALUE))

@@ -49,14 +49,14 @@ class LogHealthTest {
         try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
             logs.openAll();
             Member member = logs.members().get(0);
-            List<Long> told =
+            List<Long> sizes =
                     List.of(member.commands().diskCapacity(), member.commands().diskCapacity());
-            eventually(() -> member.log().otherDiskCapacities().equals(told));
+            eventually(() -> member.log().otherDiskCapacities().equals(sizes));
 
             logs.disconnect(member);
             eventually(() -> member.log().view().problem().contains("has not heard"));
 
-            assertThat(member.log().otherDiskCapacities()).isEqualTo(told);
+            assertThat(member.log().otherDiskCapacities()).isEqualTo(sizes);
         }
     }
 
