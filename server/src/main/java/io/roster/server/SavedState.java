@@ -5,7 +5,6 @@ package io.roster.server;
 import io.roster.proto.storage.v1.Record;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.client.EarlierState;
-import io.roster.server.files.DirectoryLock;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.settings.ServerConfig;
@@ -14,9 +13,6 @@ import io.roster.server.storage.warmstart.SnapshotStore;
 import io.roster.server.storage.warmstart.UpgradeSnapshot;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,23 +28,16 @@ final class SavedState implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SavedState.class);
 
     private final EarlierState earlier;
-    private final @Nullable DirectoryLock lock;
     private final @Nullable SnapshotStore store;
     private final long shutdownMs;
 
     /** Why there is no store although warm start is on, or empty. */
     private final String unusable;
 
-    private SavedState(
-            EarlierState earlier,
-            @Nullable DirectoryLock lock,
-            @Nullable SnapshotStore store,
-            long shutdownMs,
-            String unusable) {
+    private SavedState(EarlierState earlier, @Nullable SnapshotStore store, long shutdownMs, String unusable) {
         this.unusable = unusable;
         this.shutdownMs = shutdownMs;
         this.earlier = earlier;
-        this.lock = lock;
         this.store = store;
     }
 
@@ -62,6 +51,7 @@ final class SavedState implements AutoCloseable {
      */
     static SavedState open(
             ServerConfig config,
+            DataDirectory directory,
             RegistryNode node,
             DurableCommands durable,
             Workers workers,
@@ -69,11 +59,12 @@ final class SavedState implements AutoCloseable {
             Optional<List<Record>> known)
             throws IOException {
         if (!config.isWarmStart()) {
-            return new SavedState(fromMembers(node, durable, loop, known), null, null, 0, "");
+            return new SavedState(fromMembers(node, durable, loop, known), null, 0, "");
         }
-        DirectoryLock lock = null;
+        if (!directory.problem().isEmpty()) {
+            return unsaved(fromMembers(node, durable, loop, known), directory.problem());
+        }
         try {
-            lock = DirectoryLock.take(config.dataDirectory(), "registry.lock");
             UpgradeSnapshot.keep(config.dataDirectory(), ServerVersion.text());
             SnapshotStore store = new SnapshotStore(
                     config.dataDirectory(),
@@ -83,21 +74,21 @@ final class SavedState implements AutoCloseable {
                     workers);
             EarlierState earlier = store.restore(node.clients(), loop, known);
             store.start();
-            return new SavedState(earlier, lock, store, config.mostShutdownMs(), "");
+            return new SavedState(earlier, store, config.mostShutdownMs(), "");
         } catch (IOException unusable) {
-            if (lock != null) {
-                lock.close();
-            }
             if (config.hasDataDirectory()) {
-                throw new IOException("data-dir: " + describe(config.dataDirectory(), unusable), unusable);
+                throw directory.explained(unusable);
             }
-            log.warn(
-                    "the state of the registry is not saved: {}. Set --data-dir to a writable directory, or"
-                            + " turn saving off with --warm-start=false",
-                    unusable.getMessage());
-            return new SavedState(
-                    fromMembers(node, durable, loop, known), null, null, 0, PrivateFiles.problem(unusable));
+            return unsaved(fromMembers(node, durable, loop, known), PrivateFiles.problem(unusable));
         }
+    }
+
+    private static SavedState unsaved(EarlierState earlier, String reason) {
+        log.warn(
+                "the state of the registry is not saved: {}. Set --data-dir to a writable directory, or"
+                        + " turn saving off with --warm-start=false",
+                reason);
+        return new SavedState(earlier, null, 0, reason);
     }
 
     private static EarlierState fromMembers(
@@ -105,17 +96,6 @@ final class SavedState implements AutoCloseable {
         return known.map(records ->
                         SnapshotStore.restoreWithoutFile(node.registry(), durable, node.clients(), loop, records))
                 .orElse(EarlierState.UNKNOWN);
-    }
-
-    private static String describe(Path directory, IOException unusable) {
-        if (Files.isRegularFile(directory)) {
-            return directory + " is a file (expected: a directory)";
-        }
-        if (unusable instanceof FileSystemException) {
-            return PrivateFiles.problem(unusable) + " (expected: a directory that user "
-                    + System.getProperty("user.name") + " can write; in a container, mount a volume there)";
-        }
-        return PrivateFiles.problem(unusable);
     }
 
     /** What is known of the registry as it was before the start. */
@@ -142,12 +122,9 @@ final class SavedState implements AutoCloseable {
 
     /** Saves the state a last time. The event loops must still run. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         if (store != null) {
             store.close(shutdownMs);
-        }
-        if (lock != null) {
-            lock.close();
         }
     }
 }

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 record ServerBase(
         ServerConfig config,
+        DataDirectory directory,
         Resources resources,
         Workers workers,
         FileWatcher files,
@@ -63,13 +64,13 @@ record ServerBase(
     static ServerBase open(
             ServerConfig config, Resources resources, Supplier<LogPeers> peers, UnaryOperator<EventLoop> clock)
             throws IOException {
-        DataDirectory.check(config.dataDirectory());
         Path keyPath = config.secretKeys();
         SecretKeyFile secretKeys = keyPath == null ? null : SecretKeyFile.open(keyPath, config.dataDirectory());
         Workers workers = resources.add(new Workers());
         FileWatcher files = resources.add(new FileWatcher(workers));
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
+        DataDirectory directory = resources.add(DataDirectory.open(config.dataDirectory(), useOfDirectory(config)));
         NettyEventLoops loops =
                 resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
         StreamLimits streams = config.streamLimits();
@@ -85,7 +86,7 @@ record ServerBase(
                     + " with a secret key, here and in Nacos");
         }
         // Only now: access control has reported a key that others could read.
-        DataDirectory.restrict(config.dataDirectory());
+        directory.restrict();
         long heartbeatMs = config.limits().heartbeats().intervalMs();
         if (heartbeatMs < config.millis(Setting.HEARTBEAT_INTERVAL)) {
             log.warn(
@@ -95,7 +96,7 @@ record ServerBase(
                     config.millis(Setting.HEARTBEAT_INTERVAL));
         }
         return new ServerBase(
-                config, resources, workers, files, tls, access, secretKeys, loops, streams, node, durable);
+                config, directory, resources, workers, files, tls, access, secretKeys, loops, streams, node, durable);
     }
 
     DurableLogView logView() {
@@ -110,6 +111,13 @@ record ServerBase(
     /** Repeats a task until the server stops. */
     void every(long periodMs, Runnable task) {
         resources.add(loop().every(periodMs, task)::cancel);
+    }
+
+    private static DataDirectory.Use useOfDirectory(ServerConfig config) {
+        if (!config.isDurable() && !config.isWarmStart()) {
+            return DataDirectory.Use.SERVE_FROM_MEMORY;
+        }
+        return config.hasDataDirectory() ? DataDirectory.Use.SERVE : DataDirectory.Use.SERVE_IF_WRITABLE;
     }
 
     private static DurableStore newStore(

@@ -50,7 +50,14 @@ record ServerData(
         DurableCommands commands =
                 new DurableCommands(store, node.registry(), config.node().quota());
         SavedState saved = base.resources()
-                .add(SavedState.open(config, node, commands, base.workers(), base.loop(), group.findFormerClients()));
+                .add(SavedState.open(
+                        config,
+                        base.directory(),
+                        node,
+                        commands,
+                        base.workers(),
+                        base.loop(),
+                        group.findFormerClients()));
         AuditStore audit = base.access().audit().store();
         if (config.isDurable() || saved.isOn()) {
             audit.keepIn(config.dataDirectory().resolve("audit"), base.workers());

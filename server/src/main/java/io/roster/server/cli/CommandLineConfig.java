@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class CommandLineConfig {
 
-    private static final String CONFIG = "config";
+    static final String CONFIG = "config";
 
     private CommandLineConfig() {}
 
@@ -57,6 +57,15 @@ final class CommandLineConfig {
      */
     static ServerConfig gather(
             CommandLine.ParseResult options, Map<String, String> environment, Consumer<String> warnings) {
+        return gather(options, environment, warnings, ServerConfig::of);
+    }
+
+    /** The same for a part of the configuration, which {@code reader} takes from the given values. */
+    static <T> T gather(
+            CommandLine.ParseResult options,
+            Map<String, String> environment,
+            Consumer<String> warnings,
+            Function<Map<Setting, String>, T> reader) {
         Map<String, String> variables = EnvironmentVariables.settings(environment, warnings);
         String file = options.matchedOptionValue("--" + CONFIG, variables.get(EnvironmentVariables.CONFIG));
         SettingsFile inFile = file == null ? SettingsFile.NONE : SettingsFile.read(file, warnings);
@@ -77,7 +86,7 @@ final class CommandLineConfig {
         }
         renamed.forEach((former, now) -> warnings.accept(former + " is now called " + now));
         try {
-            return ServerConfig.of(given);
+            return reader.apply(given);
         } catch (ConfigException invalid) {
             throw inFile.located(invalid);
         }

@@ -3,6 +3,7 @@
 package io.roster.server.cli;
 
 import ch.qos.logback.classic.Level;
+import io.roster.server.DataDirectory;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.FileArgument;
 import io.roster.server.cli.command.common.InputFile;
@@ -17,6 +18,7 @@ import io.roster.server.storage.raft.BackupVerifier;
 import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +67,14 @@ final class DataCommands {
     private static CommandSpec spec(String name, String description) {
         return CommandLineConfig.command(name, description)
                 .addOption(CommandLineConfig.option(Setting.DATA_DIR.key(), "DIRECTORY")
-                        .description("The data directory of the server. Default: roster-data. For a cluster member, "
-                                + "name its directory, such as roster-data/member-7848.")
+                        .description(
+                                "The data directory of the server. Default, as for the server: ROSTER_DATA_DIR, the settings "
+                                        + "file, or else roster-data. For a cluster member with the default, name its directory, such as "
+                                        + "roster-data/member-7848.")
+                        .build())
+                .addOption(CommandLineConfig.option(CommandLineConfig.CONFIG, "FILE")
+                        .description(
+                                "The server's settings file, in which to look up the data directory. Default: ROSTER_CONFIG.")
                         .build());
     }
 
@@ -92,19 +100,17 @@ final class DataCommands {
      */
     static void run(CommandLine.ParseResult command) {
         Logging.start(Level.WARN, System.err);
-        String given = command.matchedOptionValue(DATA_DIR, "");
-        Path data = ServerConfig.of(Map.of(Setting.DATA_DIR, given)).dataDirectory();
         DurableFiles files = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
         String name = command.commandSpec().name();
         try {
             switch (name) {
-                case RECOVER -> System.out.println("recovered " + files.recover(data));
-                case BACKUP -> backUp(files, data, command.matchedPositionalValue(0, new OutputFile("")));
+                case RECOVER ->
+                    System.out.println("recovered " + inDirectory(command, DataDirectory.Use.RECOVER, files::recover));
+                case BACKUP -> backUp(files, command, command.matchedPositionalValue(0, new OutputFile("")));
                 case VERIFY ->
                     System.out.println(
                             backup(command) + " is a complete backup of " + read(command, BackupVerifier::verify));
-                default ->
-                    System.out.println("restored " + read(command, file -> files.restore(file, data)) + " in " + data);
+                default -> System.out.println("restored " + read(command, file -> restore(files, command, file)));
             }
         } catch (IOException failure) {
             throw new ConfigException(name + ": " + PrivateFiles.problem(failure));
@@ -115,10 +121,35 @@ final class DataCommands {
         }
     }
 
-    private static void backUp(DurableFiles files, Path data, OutputFile file) throws IOException {
+    private static void backUp(DurableFiles files, CommandLine.ParseResult command, OutputFile file)
+            throws IOException {
         file.checkTakesBinary();
-        String content = file.create(path -> files.backUp(data, path));
+        String content =
+                inDirectory(command, DataDirectory.Use.BACK_UP, data -> file.create(path -> files.backUp(data, path)));
         (file.isStandard() ? System.err : System.out).println("wrote " + content + " to " + file);
+    }
+
+    private static String restore(DurableFiles files, CommandLine.ParseResult command, Path backup) throws IOException {
+        // An unusable file must not leave a new directory behind.
+        BackupVerifier.verify(backup);
+        return inDirectory(command, DataDirectory.Use.RESTORE, data -> files.restore(backup, data) + " in " + data);
+    }
+
+    private static String inDirectory(
+            CommandLine.ParseResult command, DataDirectory.Use use, FileArgument.Action<String> action)
+            throws IOException {
+        // With the option, a settings file that this user cannot read does not matter.
+        Map<String, String> variables = command.matchedOptionValue(DATA_DIR, "").isEmpty() ? System.getenv() : Map.of();
+        Path path = CommandLineConfig.gather(command, variables, aboutOtherSettings -> {}, ServerConfig::dataDirectory);
+        if (use == DataDirectory.Use.RESTORE
+                && path.equals(ServerConfig.dataDirectory(Map.of()))
+                && Files.notExists(path)) {
+            System.err.println("roster: warning: no server has used " + path + " yet. If yours has another data"
+                    + " directory, such as /var/lib/roster, repeat the command with --data-dir");
+        }
+        try (DataDirectory directory = DataDirectory.open(path, use)) {
+            return action.apply(directory.path());
+        }
     }
 
     private static String read(CommandLine.ParseResult command, FileArgument.Action<String> action) throws IOException {

@@ -42,7 +42,13 @@ public final class ClusterSetup {
 
     /** The port for the other servers of the cluster. */
     public int port() {
-        return values.text(Setting.CLUSTER_PORT).isEmpty() ? server.port() - 1_000 : values.count(Setting.CLUSTER_PORT);
+        return port(values);
+    }
+
+    static int port(SettingValues values) {
+        return values.text(Setting.CLUSTER_PORT).isEmpty()
+                ? values.count(Setting.PORT) - 1_000
+                : values.count(Setting.CLUSTER_PORT);
     }
 
     /** The addresses must be valid, and other machines must not reach the cluster port without a certificate. */

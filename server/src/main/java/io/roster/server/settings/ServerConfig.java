@@ -308,13 +308,25 @@ public final class ServerConfig {
         return !values.text(Setting.DATA_DIR).isEmpty();
     }
 
-    /** The directory of the files that must survive a restart. It is created when it is needed. */
+    /** The absolute path of the directory for the files that must survive a restart. It may not exist yet. */
     public Path dataDirectory() {
-        if (hasDataDirectory()) {
-            return values.path(Setting.DATA_DIR);
+        return dataDirectory(values);
+    }
+
+    /** The same for a command. It ignores the other settings, which may be valid only where the server runs. */
+    public static Path dataDirectory(Map<Setting, String> given) {
+        return dataDirectory(new SettingValues(given));
+    }
+
+    private static Path dataDirectory(SettingValues values) {
+        Path directory = DATA_DIRECTORY;
+        if (!values.text(Setting.DATA_DIR).isEmpty()) {
+            directory = values.path(Setting.DATA_DIR);
+        } else if (!values.text(Setting.CLUSTER_MEMBERS).isEmpty()) {
+            // Several members may be started in one directory.
+            directory = DATA_DIRECTORY.resolve("member-" + ClusterSetup.port(values));
         }
-        // Several members may be started in one directory.
-        return cluster.isCluster() ? DATA_DIRECTORY.resolve("member-" + cluster.port()) : DATA_DIRECTORY;
+        return directory.toAbsolutePath();
     }
 
     /** The directory that this server would use outside a cluster; null if it is the same. */

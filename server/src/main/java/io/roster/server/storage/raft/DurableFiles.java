@@ -185,7 +185,8 @@ public final class DurableFiles {
         return state.describe() + "; the previous files are in " + aside;
     }
 
-    private static Path existing(Path data) throws IOException {
+    /** The directory of the Raft log, which must exist. */
+    public static Path existing(Path data) throws IOException {
         Path directory = DurableStore.directoryIn(data);
         if (!Files.isDirectory(directory)) {
             throw new IOException(directory + " does not exist. Check that --data-dir names the data directory"

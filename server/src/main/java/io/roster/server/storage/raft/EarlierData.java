@@ -70,7 +70,7 @@ final class EarlierData {
         try {
             boolean hadData = Files.exists(seen) ? !read(seen).isEmpty() : hasContents;
             String[] files = directory.toFile().list();
-            if (hadData && (files == null || files.length == 0)) {
+            if (hadData && (files == null ? !Files.isDirectory(directory) : files.length == 0)) {
                 write(lost, read(seen));
                 write(seen, "");
             } else if (Files.exists(directory.resolve(CommandLog.ROLE_FILE))
