@@ -46,6 +46,11 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} rejects publishes of configurations, because a data disk is nearly full"
+      - alert: RosterCertificateExpiring
+        expr: roster_problem{kind="certificate"} == 1
+        for: 1m
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} will expire soon, or has expired; roster status names it"
       - alert: RosterAuditLogFailing
         expr: roster_problem{kind="audit-log"} == 1
         for: 1m

@@ -40,6 +40,7 @@ import io.roster.server.loop.Threads;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.TokenKey;
+import io.roster.server.security.tls.CertificateLifetime;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.BindFailedException;
@@ -80,6 +81,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     private final FeedService service;
     private final Cluster cluster;
     private final MemberLifecycle lifecycle;
+    private final @Nullable ServerTls tls;
 
     private ClusterGroup(ServerBase base, MemberSource source) throws IOException {
         this.base = base;
@@ -88,7 +90,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         DurableStore durable = base.durable();
         MemberList members = MemberWatcher.first(source);
         TlsFiles tlsFiles = config.cluster().tls();
-        ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
+        this.tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
 
         this.own = config.cluster().of(members.self());
         KnownMembers known = new KnownMembers(
@@ -183,6 +185,11 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     @Override
     public LogPeers log() {
         return logMembers;
+    }
+
+    @Override
+    public List<CertificateLifetime> certificates() {
+        return tls == null ? List.of() : tls.lifetimes();
     }
 
     @Override

@@ -27,6 +27,8 @@ import io.roster.server.protocol.nacos.http.NacosHttpApi;
 import io.roster.server.protocol.nacos.model.InstanceKinds;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.roster.http.HttpCalls;
+import io.roster.server.security.tls.CertificateLifetime;
+import io.roster.server.security.tls.ServerTls;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import io.roster.server.text.Sentence;
@@ -36,6 +38,7 @@ import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -44,6 +47,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The features of a server. Each enters through one line of the constructor. Thread: any. */
@@ -57,6 +61,7 @@ final class Features {
     /** Null if DNS is off. */
     private final @Nullable DnsPort dns;
 
+    private final ServerGroup group;
     private final HealthRoutes health;
     private final @Nullable EurekaProtocol eureka;
     private final List<Feature> all = new ArrayList<>();
@@ -80,6 +85,7 @@ final class Features {
         this.base = base;
         this.config = base.config();
         this.data = data;
+        this.group = group;
         CommandExecutor commands = group.confirming(data.commands()::write);
         SecretKeyFile keys = base.secretKeys();
         ServerInfo server = new ServerInfo(
@@ -108,7 +114,7 @@ final class Features {
         this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
-        OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems);
+        OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates);
 
         add(health);
         add(operator.calls(this::dnsName, this::whyNotInEureka, migration::covers));
@@ -149,14 +155,23 @@ final class Features {
 
     /** The current failures of background work, for operators. */
     List<Problem> problems() {
+        Instant now = Instant.ofEpochMilli(base.node().registry().histories().wallClockMs());
         return Problem.traced(Streams.concat(
                         data.problems().stream(),
                         parts.configs.delivery.problems(),
                         parts.members.problems(),
                         base.node().registry().clock().problems(),
                         base.files().problems(),
+                        certificates().stream().flatMap(each -> each.problems(now)),
                         base.access().problems())
                 .toList());
+    }
+
+    private List<CertificateLifetime> certificates() {
+        ServerTls tls = base.tls();
+        return Stream.concat(tls == null ? Stream.empty() : tls.lifetimes().stream(), group.certificates().stream())
+                .distinct()
+                .toList();
     }
 
     void forEach(Consumer<Feature> action) {

@@ -60,6 +60,7 @@ import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
+import io.roster.server.security.tls.CertificateLifetime;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.text.Sentence;
 import io.roster.server.transport.grpc.ProtectedService;
@@ -87,6 +88,7 @@ public final class OperatorFeatures {
     private final NativeDecoder decoder;
     private final Workers workers;
     private final Supplier<List<Problem>> problems;
+    private final Supplier<List<CertificateLifetime>> certificates;
     private final Lane overviewLane;
     private final Problems overviewProblems;
     private final ClientRejections rejections;
@@ -102,7 +104,11 @@ public final class OperatorFeatures {
     }
 
     /** @param problems what fails in the background */
-    public OperatorFeatures(RegistryNode node, SharedParts parts, Supplier<List<Problem>> problems) {
+    public OperatorFeatures(
+            RegistryNode node,
+            SharedParts parts,
+            Supplier<List<Problem>> problems,
+            Supplier<List<CertificateLifetime>> certificates) {
         this.node = node;
         this.parts = parts;
         this.registry = node.registry();
@@ -114,6 +120,7 @@ public final class OperatorFeatures {
         this.decoder = parts.decoder;
         this.workers = parts.workers;
         this.problems = problems;
+        this.certificates = certificates;
         this.overviewLane = workers.open(OverviewCalls.PURPOSE);
         this.rejections = new ClientRejections(access, others);
         this.changeProblems = new ChangeProblems(parts.configs.outdatedClients, parts.configs.rollbacks, access);
@@ -269,7 +276,14 @@ public final class OperatorFeatures {
                         node.pauses(),
                         node.activeChecks().doctor()),
                 new ServerMetrics(
-                        parts.server.identity(), members, parts.durableLog, problems, access, fanouts, workers),
+                        parts.server.identity(),
+                        members,
+                        parts.durableLog,
+                        problems,
+                        certificates,
+                        access,
+                        fanouts,
+                        workers),
                 new ConfigMetrics(parts.configs::stats, parts.configs.rollouts, parts.configs.rollbacks));
     }
 

@@ -8,6 +8,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.protocol.Protocol;
+import io.roster.server.security.tls.CertificateLifetime;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogPeers;
 import java.io.IOException;
@@ -26,6 +27,11 @@ interface ServerGroup {
 
     default LogPeers log() {
         return LogPeers.NONE;
+    }
+
+    /** The certificates of the cluster port. */
+    default List<CertificateLifetime> certificates() {
+        return List.of();
     }
 
     default CheckPeers checkPeers() {

@@ -79,8 +79,8 @@ class WallClockUsesTest {
     /** They compare with a time from outside the process, and have no other source for it. */
     private static final String FOREIGN_TIMES = String.join(
             " ",
-            // Credentials expire by the time of their issuer.
-            "AccessControl IssuedToken Issuers SingleSignOn",
+            // Credentials and certificates expire by the time of their issuer.
+            "AccessControl Features IssuedToken Issuers SingleSignOn",
             // As in Eureka, the server's time stands in for a missing timestamp of the client.
             "LeaseCalls",
             // A client's timestamp from before the start can only make lists incomplete during the startup grace.

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.RosterServer;
 import io.roster.server.fixture.Eventually;
 import io.roster.server.fixture.Ports;
+import io.roster.server.fixture.TestCertificates;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,18 +35,22 @@ final class MetricsPage {
     private static final Path SOURCES = Path.of("src/main/java/io/roster/server/admin/metrics");
 
     /** The values of these labels depend on the deployment and its traffic. */
-    private static final Set<String> OPEN_LABELS =
-            Set.of("lane", "member", "version", "command", "service_namespace", "service_group", "service_name");
+    private static final Set<String> OPEN_LABELS = Set.of(
+            "lane", "member", "version", "command", "setting", "service_namespace", "service_group", "service_name");
 
     private MetricsPage() {}
 
-    static String text() throws IOException {
+    static String text(Path folder) throws IOException {
+        TestCertificates.Issued issued = new TestCertificates("CA").issue("CN=server");
         int port = Ports.free();
         // Some metrics have no series before there is a second member, a change and a subscriber.
         try (RosterServer server = RosterServer.builder()
                         .port(0)
                         .set(Setting.SHUTDOWN_GRACE, 0)
                         .set(Setting.LEAVE_GRACE, 0)
+                        .set(Setting.TLS_CERT, issued.certificateIn(folder.resolve("server.pem")))
+                        .set(Setting.TLS_KEY, issued.keyIn(folder.resolve("server.key")))
+                        .set(Setting.ALLOW_PLAIN_TEXT, true)
                         .set(Setting.STARTUP_GRACE, 0)
                         .set(Setting.CHECK_LOST_CLIENTS, false)
                         .set(Setting.EUREKA_NAMESPACE, "public")

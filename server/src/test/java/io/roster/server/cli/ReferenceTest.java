@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Generates the reference pages of the manual, and fails if a committed page differs. */
 class ReferenceTest {
@@ -25,8 +26,8 @@ class ReferenceTest {
     }
 
     @Test
-    void theMetricsPageIsCurrent() throws IOException {
-        check("metrics.md", MetricsPage.text());
+    void theMetricsPageIsCurrent(@TempDir Path folder) throws IOException {
+        check("metrics.md", MetricsPage.text(folder));
     }
 
     @Test

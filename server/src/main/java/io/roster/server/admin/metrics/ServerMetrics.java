@@ -12,11 +12,13 @@ import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.RejectedClients;
 import io.roster.server.security.authentication.LoginService;
+import io.roster.server.security.tls.CertificateLifetime;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.worker.Workers;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The metrics of the members, the Raft log, problems and lanes. Thread: any. */
 public record ServerMetrics(
@@ -24,6 +26,7 @@ public record ServerMetrics(
         Members members,
         Supplier<DurableLogView> durableLog,
         Supplier<List<Problem>> problems,
+        Supplier<List<CertificateLifetime>> certificates,
         AccessControl access,
         Fanouts fanouts,
         Workers workers) {
@@ -31,6 +34,7 @@ public record ServerMetrics(
     void addTo(Series all) {
         server(all);
         problems(all);
+        certificates(all);
         rejections(all);
         lanes(all);
     }
@@ -105,6 +109,16 @@ public record ServerMetrics(
                         each.group(),
                         "service_name",
                         each.name()));
+    }
+
+    private void certificates(Series all) {
+        var expiry = all.gauge(
+                "roster_certificate_expiry_timestamp_seconds",
+                "When the first certificate expires that is in use from the file of this setting; only with TLS");
+        certificates.get().stream()
+                .collect(Collectors.toMap(
+                        CertificateLifetime::setting, each -> each.end().getEpochSecond(), Math::min))
+                .forEach((setting, seconds) -> expiry.add(seconds, "setting", setting));
     }
 
     private void rejections(Series all) {

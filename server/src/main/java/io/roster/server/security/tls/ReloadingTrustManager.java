@@ -55,6 +55,10 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
         }
     }
 
+    List<X509Certificate> authorities() {
+        return List.of(current.getAcceptedIssuers());
+    }
+
     void replace(X509ExtendedTrustManager next) {
         current = next;
     }

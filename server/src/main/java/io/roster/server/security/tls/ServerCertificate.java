@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param file where the certificate comes from
  * @param alias a unique name, so that all steps of a TLS handshake use the same certificate
  */
-record ServerCertificate(Path file, X509Certificate certificate, String alias, X509ExtendedKeyManager keys) {
+record ServerCertificate(Path file, List<X509Certificate> chain, String alias, X509ExtendedKeyManager keys) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
@@ -41,7 +41,7 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
         PrivateKey key = keyFile.privateKeyOf(certificate, certificateFile.path());
         try {
             ServerCertificate read =
-                    new ServerCertificate(certificateFile.path(), certificate, alias, keyManager(alias, chain, key));
+                    new ServerCertificate(certificateFile.path(), chain, alias, keyManager(alias, chain, key));
             if (!read.problem().isEmpty()) {
                 log.error("{}; clients will reject it", read.problem());
             }
@@ -54,6 +54,7 @@ record ServerCertificate(Path file, X509Certificate certificate, String alias, X
     /** Why the certificate is not valid now; empty if it is. */
     @SuppressWarnings("JavaUtilDate") // The type of the JDK's certificates.
     String problem() {
+        X509Certificate certificate = chain.get(0);
         try {
             certificate.checkValidity();
             return "";

@@ -6,7 +6,9 @@ import io.roster.server.security.files.FileWatcher;
 import io.roster.server.security.files.UnusableFileException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +43,18 @@ public final class ServerTls {
     private final @Nullable ReloadingTrustManager trust;
     private final String authoritySetting;
     private int reloads;
+    private volatile List<CertificateLifetime> lifetimes;
 
     private ServerTls(TlsFiles files, String authoritySetting) throws UnusableFileException {
         this.files = files;
         this.authoritySetting = authoritySetting;
         this.certificate = new PemFile("tls-cert", files.certificate());
         this.key = new PemFile("tls-key", files.key());
-        this.keys = new ReloadingKeyManager(ServerCertificate.read(certificate, key, "roster-0"));
+        ServerCertificate first = ServerCertificate.read(certificate, key, "roster-0");
+        this.keys = new ReloadingKeyManager(first);
         Path authority = files.clientAuthority();
         this.trust = authority == null ? null : ReloadingTrustManager.read(authorities(authority));
+        this.lifetimes = lifetimesWith(first.chain());
     }
 
     private PemFile authorities(Path file) {
@@ -87,6 +92,22 @@ public final class ServerTls {
             trust.replace(ReloadingTrustManager.manager(authorities(authority)));
         }
         keys.replace(next);
+        lifetimes = lifetimesWith(next.chain());
+    }
+
+    private List<CertificateLifetime> lifetimesWith(List<X509Certificate> chain) {
+        Path authority = files.clientAuthority();
+        return Stream.concat(
+                        chain.stream().map(each -> CertificateLifetime.of(certificate, each)),
+                        trust == null || authority == null
+                                ? Stream.empty()
+                                : CertificateLifetime.ofAuthorities(authorities(authority), trust.authorities(), chain))
+                .toList();
+    }
+
+    /** The lifetimes of the chain and of the CAs that are in use. */
+    public List<CertificateLifetime> lifetimes() {
+        return lifetimes;
     }
 
     public X509ExtendedKeyManager keys() {
