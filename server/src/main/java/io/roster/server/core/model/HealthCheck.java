@@ -20,9 +20,18 @@ import org.jspecify.annotations.Nullable;
  * @param intervalMs the time between two checks
  * @param fall how many failures make the instance unhealthy; a refused connection does so at once
  * @param rise how many successes make it healthy again
+ * @param startsUnhealthy whether a new instance is unhealthy until its first success
  */
 public record HealthCheck(
-        Type type, String target, Http http, int port, long timeoutMs, long intervalMs, Count fall, Count rise) {
+        Type type,
+        String target,
+        Http http,
+        int port,
+        long timeoutMs,
+        long intervalMs,
+        Count fall,
+        Count rise,
+        boolean startsUnhealthy) {
 
     /** The key of the metadata that sets the health check of an instance, a cluster or a service. */
     public static final String KEY = "roster.check";
@@ -109,7 +118,15 @@ public record HealthCheck(
 
     private static HealthCheck of(Type type, String target) {
         return new HealthCheck(
-                type, target, Http.DEFAULT, 0, DEFAULT_TIMEOUT_MS, DEFAULT_INTERVAL_MS, DEFAULT_FALL, DEFAULT_RISE);
+                type,
+                target,
+                Http.DEFAULT,
+                0,
+                DEFAULT_TIMEOUT_MS,
+                DEFAULT_INTERVAL_MS,
+                DEFAULT_FALL,
+                DEFAULT_RISE,
+                false);
     }
 
     /**
@@ -196,7 +213,9 @@ public record HealthCheck(
 
     /** The same check with a timeout of at most {@code mostMs}. */
     public HealthCheck within(long mostMs) {
-        return timeoutMs <= mostMs ? this : new HealthCheck(type, target, http, port, mostMs, intervalMs, fall, rise);
+        return timeoutMs <= mostMs
+                ? this
+                : new HealthCheck(type, target, http, port, mostMs, intervalMs, fall, rise, startsUnhealthy);
     }
 
     /** Whether there is a check. */
@@ -225,6 +244,7 @@ public record HealthCheck(
         append(text, "interval", intervalMs + "ms", DEFAULT_INTERVAL_MS + "ms");
         append(text, "fall", fall, DEFAULT_FALL);
         append(text, "rise", rise, DEFAULT_RISE);
+        append(text, "initial", startsUnhealthy ? "unhealthy" : "healthy", "healthy");
         return text.toString();
     }
 

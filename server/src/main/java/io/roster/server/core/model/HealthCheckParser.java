@@ -47,6 +47,7 @@ final class HealthCheckParser {
     private long intervalMs = HealthCheck.DEFAULT_INTERVAL_MS;
     private Count fall = HealthCheck.DEFAULT_FALL;
     private Count rise = HealthCheck.DEFAULT_RISE;
+    private boolean startsUnhealthy;
 
     /**
      * @param field the name of the text in errors
@@ -103,7 +104,15 @@ final class HealthCheckParser {
             throw invalid(timeoutMs + " ms", "a timeout of at most the interval, " + intervalMs + " ms");
         }
         return new HealthCheck(
-                type, target, new Http(method, headers, statuses), port, timeoutMs, intervalMs, fall, rise);
+                type,
+                target,
+                new Http(method, headers, statuses),
+                port,
+                timeoutMs,
+                intervalMs,
+                fall,
+                rise,
+                startsUnhealthy);
     }
 
     private RegistryException invalid(String value, String expected) {
@@ -145,10 +154,12 @@ final class HealthCheckParser {
             case "timeout" -> timeoutMs = duration(name, value, MIN_TIMEOUT_MS, MAX_TIMEOUT_MS);
             case "fall" -> fall = count(name, value);
             case "rise" -> rise = count(name, value);
+            case "initial" -> startsUnhealthy = isUnhealthy(value);
             case "port" -> port = port(value);
             case "method", "status", "header" -> httpOption(name, value);
             default ->
-                throw invalid(name, "interval, timeout, fall, rise, port or, with http, method, status or header");
+                throw invalid(
+                        name, "interval, timeout, fall, rise, initial, port or, with http, method, status or header");
         }
     }
 
@@ -183,6 +194,13 @@ final class HealthCheckParser {
         }
         throw invalid(
                 name + '=' + value, "1 to " + MAX_RESULTS + ", or a fraction such as 3/5 for 3 of the last 5 results");
+    }
+
+    private boolean isUnhealthy(String value) {
+        if (!value.equals("healthy") && !value.equals("unhealthy")) {
+            throw invalid("initial=" + value, "healthy or unhealthy");
+        }
+        return value.equals("unhealthy");
     }
 
     private int port(String value) {

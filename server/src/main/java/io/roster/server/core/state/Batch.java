@@ -177,6 +177,12 @@ final class Batch implements ServiceObserver {
     }
 
     @Override
+    public boolean awaitFirstCheck(CheckedInstance instance) {
+        CheckListener listener = checkListener;
+        return listener != null && listener.awaitFirstCheck(instance);
+    }
+
+    @Override
     public void onConfigured(ServiceState service) {
         CheckListener listener = checkListener;
         if (listener != null) {

@@ -15,4 +15,11 @@ public interface CheckListener {
 
     /** The settings of a service or one of its overrides have changed. */
     void onConfigured(ServiceName service);
+
+    /**
+     * An instance without a registration is about to get one.
+     *
+     * @return whether it is unhealthy until its check has passed
+     */
+    boolean awaitFirstCheck(CheckedInstance instance);
 }

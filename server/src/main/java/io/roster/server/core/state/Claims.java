@@ -226,7 +226,7 @@ final class Claims {
                 stampFor(request, service, former));
         Registration checked = service.instances().newest(instance.key());
         // Only a passing check heals an instance. A client that reconnects may have another id.
-        claim.failing(checked != null && checked.isFailing());
+        claim.failing(checked == null ? service.awaitFirstCheck(claim) : checked.isFailing());
         long bytes = claim.bytes();
         if (!client.add(claim, bytes)) {
             return false;

@@ -310,8 +310,16 @@ public final class Registration extends ClientRegistration implements ClientActi
     }
 
     /** Whether an operator has set values of the instance. */
-    public boolean isOverridden() {
+    private boolean isOverridden() {
         return state.controls().overrideOf(this) != null;
+    }
+
+    /** False if it has no health check. This is cheaper than finding its check. */
+    public boolean mayHaveCheck() {
+        return instance.isPersistent()
+                || instance.metadata().containsKey(HealthCheck.KEY)
+                || settings().hasCheck()
+                || isOverridden();
     }
 
     /** What operators have set for its service. Any thread. */

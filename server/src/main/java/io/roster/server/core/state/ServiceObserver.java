@@ -48,4 +48,9 @@ interface ServiceObserver {
 
     /** A batch has changed a fact of a service. */
     void onChanged(ServiceState service, FactChange change);
+
+    /** See {@link CheckListener#awaitFirstCheck}. False while the server restores its instances. */
+    default boolean awaitFirstCheck(CheckedInstance instance) {
+        return false;
+    }
 }

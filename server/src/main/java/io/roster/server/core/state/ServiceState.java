@@ -309,6 +309,12 @@ public final class ServiceState {
         return head == null ? null : new CheckedInstance(head, controls.overrideOf(head), settings);
     }
 
+    /** See {@link CheckListener#awaitFirstCheck}. */
+    boolean awaitFirstCheck(Registration claim) {
+        return claim.mayHaveCheck()
+                && observer.awaitFirstCheck(new CheckedInstance(claim, controls.overrideOf(claim), settings));
+    }
+
     /** Whether an ephemeral instance is registered. Any thread. */
     boolean hasEphemeral() {
         return hasEphemeral;

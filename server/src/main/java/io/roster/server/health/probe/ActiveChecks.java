@@ -82,6 +82,7 @@ public final class ActiveChecks {
                     shard,
                     shared,
                     wrapper,
+                    key -> isOn() && registry.limits().checked().allows(key.ip()),
                     settings.isLostAsked() ? connections::onRegistered : claim -> {},
                     new Random(random.nextLong()));
             all.add(checks);

@@ -38,7 +38,9 @@ final class HealthUpdater {
             return;
         }
         if (!instance.isHealthy()) {
-            if (target.history.hasPassed(target.check().rise())) {
+            if (target.awaitsFirstPass
+                    ? result.outcome() == Outcome.PASSED
+                    : target.history.hasPassed(target.check().rise())) {
                 change(target, instance.claim().client(), true, result);
             }
         } else if (result.outcome() == Outcome.REFUSED
@@ -128,7 +130,7 @@ final class HealthUpdater {
      * it.
      */
     void keepShared(ProbeTarget target, Registration claim) {
-        if (!claim.isFailing() || !claim.instance().isPersistent()) {
+        if (!claim.isFailing() || !claim.instance().isPersistent() || (target.awaitsFirstPass && target.last == null)) {
             return;
         }
 

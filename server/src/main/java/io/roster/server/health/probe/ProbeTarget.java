@@ -50,6 +50,9 @@ final class ProbeTarget {
     /** Whether its health is about to change. */
     boolean isChanging;
 
+    /** Whether it has started as unhealthy, and has not been healthy since. */
+    boolean awaitsFirstPass;
+
     boolean isRemoved;
 
     /** Why the last check did not run, or empty. */

@@ -26,7 +26,8 @@ record ResponsibleServerInterceptor(CheckPeers peers) implements HealthCheckInte
         boolean isInDoubt = claim.isFailing()
                 && probe.nowMs() - probe.target().sharedMs
                         > SPARE_INTERVALS * probe.target().check().intervalMs();
-        return responsible.isEmpty() || isInDoubt
+        // The first result of another member may arrive before this one has the instance.
+        return responsible.isEmpty() || isInDoubt || probe.target().awaitsFirstPass
                 ? InterceptResult.RUN
                 : InterceptResult.skip("server " + responsible + " checks it");
     }

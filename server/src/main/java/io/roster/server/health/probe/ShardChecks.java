@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ final class ShardChecks implements CheckListener {
     private final CheckContext context;
     private final HealthCheckTaskInterceptWrapper wrapper;
     private final Consumer<Registration> registered;
+    private final Predicate<InstanceKey> canCheck;
     private final RandomGenerator random;
     private final HealthUpdater health;
     private final Map<ServiceName, Map<InstanceKey, ProbeTarget>> targets = new HashMap<>();
@@ -66,12 +68,14 @@ final class ShardChecks implements CheckListener {
 
     /**
      * @param wrapper decides which checks run
+     * @param canCheck whether checks are on, and may connect to an address
      * @param registered gets each registration, too
      */
     ShardChecks(
             RegistryShard shard,
             CheckContext context,
             HealthCheckTaskInterceptWrapper wrapper,
+            Predicate<InstanceKey> canCheck,
             Consumer<Registration> registered,
             RandomGenerator random) {
         this.shard = shard;
@@ -80,6 +84,7 @@ final class ShardChecks implements CheckListener {
         this.context = context;
         this.health = new HealthUpdater(shard, context);
         this.wrapper = wrapper;
+        this.canCheck = canCheck;
         this.registered = registered;
         this.random = random;
     }
@@ -95,14 +100,29 @@ final class ShardChecks implements CheckListener {
 
     @Override
     public void onRegistered(Registration claim) {
-        if (claim.instance().isPersistent()
-                || claim.instance().metadata().containsKey(HealthCheck.KEY)
-                || claim.settings().hasCheck()
-                || claim.isOverridden()
-                || claim.isFailing()) {
+        if (claim.mayHaveCheck() || claim.isFailing()) {
             plan(claim.service(), claim.instance().key());
         }
         registered.accept(claim);
+    }
+
+    @Override
+    public boolean awaitFirstCheck(CheckedInstance instance) {
+        ServiceName service = instance.claim().service();
+        InstanceKey key = instance.claim().instance().key();
+        HealthCheck check = instance.check();
+        if (!check.startsUnhealthy() || !check.isSome() || !canCheck.test(key)) {
+            return false;
+        }
+        ProbeTarget predecessor = find(service, key);
+        if (predecessor != null) {
+            remove(predecessor);
+        }
+        ProbeTarget target = add(service, key);
+        target.awaitsFirstPass = true;
+        target.check(instance);
+        schedule(target, 0);
+        return true;
     }
 
     @Override
@@ -138,9 +158,7 @@ final class ShardChecks implements CheckListener {
                 }
                 return;
             }
-            target = new ProbeTarget(service, key, loop.nowMs());
-            targets.computeIfAbsent(service, name -> new HashMap<>(4)).put(key, target);
-            count.incrementAndGet();
+            target = add(service, key);
         }
         HealthCheck check = target.check(instance);
         if (!check.equals(before)) {
@@ -150,6 +168,13 @@ final class ShardChecks implements CheckListener {
                 schedule(target, check.isSome() ? (long) (random.nextDouble() * check.intervalMs()) : 0);
             }
         }
+    }
+
+    private ProbeTarget add(ServiceName service, InstanceKey key) {
+        ProbeTarget target = new ProbeTarget(service, key, loop.nowMs());
+        targets.computeIfAbsent(service, name -> new HashMap<>(4)).put(key, target);
+        count.incrementAndGet();
+        return target;
     }
 
     private @Nullable ProbeTarget find(ServiceName service, InstanceKey key) {
@@ -187,6 +212,7 @@ final class ShardChecks implements CheckListener {
     private @Nullable CheckedInstance checked(ProbeTarget target) {
         CheckedInstance instance = shard.checked(target.service, target.key);
         if (instance != null && target.check(instance).isSome()) {
+            target.awaitsFirstPass &= instance.claim().isFailing();
             return instance;
         }
         remove(target);
@@ -281,7 +307,7 @@ final class ShardChecks implements CheckListener {
         target.last = result;
         target.lastMs = loop.nowMs();
         target.skipped = "";
-        CheckedInstance instance = checked(target);
+        CheckedInstance instance = target.isRemoved ? null : checked(target);
         if (instance == null) {
             return;
         }
