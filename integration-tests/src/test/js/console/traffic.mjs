@@ -38,6 +38,7 @@ await open('deployments');
 async function previewZone() {
   await page.getByLabel('Drain by').selectOption('zone');
   await page.getByLabel('Zone', { exact: true }).fill('b');
+  await page.getByLabel('Hold:').uncheck();
   await click('Dry run');
 }
 await previewZone();
@@ -119,7 +120,6 @@ assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 await page.getByLabel('Drain by').selectOption('zone');
 await page.getByLabel('Zone', { exact: true }).fill('b');
 await page.getByLabel('Reason').fill('rewiring');
-await page.getByLabel('Hold:').check();
 await click('Dry run');
 await confirm('Drain', 'Drain');
 await see('when you undrain it');

@@ -67,7 +67,7 @@ function Preview({ request, name, effect: first, onDrained }) {
     harmed.length && t('Some consumers of these services will get unhealthy instances or none: {0}', namesOf(harmed)),
   ].filter(Boolean);
   const question = html`<strong>${name}</strong><br />${t('Instances to drain: {0}. Affected services: {1}.', count(effect.instances), count(effect.total))}
-    ${request.hold && html`<br />${t('Hold: also drain instances that register later')}`}
+    ${request.hold && html`<br />${t('Hold: keep the drain until you end it, also for instances that register later')}`}
     ${warnings.map((warning) => html`<br /><span class="bad">${warning}</span>`)}`;
   const drain = async () => {
     const drained = await drainAsConfirmed({ ...request, force: warnings.length > 0 }, effect);
@@ -114,7 +114,7 @@ function Rehearsal({ onDrained }) {
       <datalist id="drain-targets">${suggestions.map((each) => html`<option key=${each} value=${each} />`)}</datalist>
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
       <label>${t('Reason')}<input name="reason" maxlength="256" /></label>
-      <label class="inline"><input name="hold" type="checkbox" /> ${t('Hold: also drain instances that register later')}</label>
+      <label class="inline"><input name="hold" type="checkbox" defaultChecked /> ${t('Hold: keep the drain until you end it, also for instances that register later')}</label>
     <//></div>
     ${shown && html`<${Preview} ...${shown} onDrained=${onDrained} />`}
   </section>`;

@@ -26,12 +26,13 @@ import { t } from './text.js';
 /** @param {Service} service @param {Row} row @param {number} minHealthy @returns {Promise<Result>} */
 async function drain(service, row, minHealthy) {
   const request = { service, instance: row.instanceKey, minHealthy };
-  const { propagation, ignoringEmptyList, migrating } = await call('Operator/Drain', request);
+  const { propagation, ignoringEmptyList, migrating, expiryMs } = await call('Operator/Drain', request);
   const notes = [
     !propagation.complete && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
     propagation.problem,
     lostWarning(propagation),
     ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
+    expiryMs && t('The drain expires when the instance has been gone for {0} s. For maintenance, drain its host under Traffic.', expiryMs / 1000),
     migrating
       && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),
   ];

@@ -29,22 +29,37 @@ public final class Propagation {
     /** Subscribers may come and go all the time; those of the last check count then. */
     private static final int MAX_CHECKS = 5;
 
+    /** A Eureka client polls every 30 s by default, and up to ten times less often after timeouts. */
+    private static final long POLL_SILENCE_MS = 300_000;
+
     private final Registry registry;
     private final Fanouts fanouts;
     private final EventLoop loop;
     private final AtomicInteger waits = new AtomicInteger();
 
     private final List<Function<ServiceSnapshot, PollingDelay>> pollers = new CopyOnWriteArrayList<>();
+    private volatile long polledMs;
 
     public Propagation(Registry registry, Fanouts fanouts) {
         this.registry = registry;
         this.fanouts = fanouts;
         this.loop = fanouts.all().get(0).loop();
+        this.polledMs = loop.nowMs();
     }
 
     /** Adds a protocol whose clients poll, and so cannot confirm a list. */
     public void addPollers(Function<ServiceSnapshot, PollingDelay> delay) {
         pollers.add(delay);
+    }
+
+    /** A client has polled, or such clients may be about to come from another server or from an earlier run. */
+    public void expectPolls() {
+        polledMs = loop.nowMs();
+    }
+
+    /** False once this server has run for minutes without a poll. */
+    public boolean mayBePolled() {
+        return loop.nowMs() - polledMs < POLL_SILENCE_MS;
     }
 
     /** How long clients that poll may lack the present list. {@link #await} does not wait for them. */

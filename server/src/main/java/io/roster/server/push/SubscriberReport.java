@@ -16,9 +16,15 @@ import java.util.Set;
  * @param progress at most {@value #MAX_PROGRESS} subscribers, those that are behind first
  * @param problem why the report is incomplete, or empty
  * @param lostMembers the servers that count as lost, sorted. Their subscribers are unknown, and are not waited for.
+ * @param mayBePolled whether another server may have clients that poll; see {@link Propagation#mayBePolled}
  */
 public record SubscriberReport(
-        int subscribers, int behind, List<SubscriberProgress> progress, String problem, List<String> lostMembers) {
+        int subscribers,
+        int behind,
+        List<SubscriberProgress> progress,
+        String problem,
+        List<String> lostMembers,
+        boolean mayBePolled) {
 
     /** The most subscribers that a report names. */
     public static final int MAX_PROGRESS = 1_000;
@@ -26,19 +32,22 @@ public record SubscriberReport(
     /** The report of a server without subscribers. */
     public static final SubscriberReport EMPTY = new SubscriberReport(0, 0, List.of(), "");
 
+    /** The report of a server that is gone. Its subscribers have moved, but clients that poll may not have noticed yet. */
+    public static final SubscriberReport GONE = new SubscriberReport(0, 0, List.of(), "", List.of(), true);
+
     /** A report that leaves no server out. */
     public SubscriberReport(int subscribers, int behind, List<SubscriberProgress> progress, String problem) {
-        this(subscribers, behind, progress, problem, List.of());
+        this(subscribers, behind, progress, problem, List.of(), false);
     }
 
     /** The report of a server that counts as lost. */
     public static SubscriberReport lost(String member) {
-        return new SubscriberReport(0, 0, List.of(), "", List.of(member));
+        return new SubscriberReport(0, 0, List.of(), "", List.of(member), true);
     }
 
     /** The report of a server that could not be asked. */
     public static SubscriberReport unknown(String problem) {
-        return new SubscriberReport(0, 0, List.of(), problem);
+        return new SubscriberReport(0, 0, List.of(), problem, List.of(), !problem.isEmpty());
     }
 
     /** Whether all subscribers have the list, except for those of lost servers. */
@@ -70,6 +79,7 @@ public record SubscriberReport(
                         .flatMap(each -> each.lostMembers().stream())
                         .distinct()
                         .sorted()
-                        .toList());
+                        .toList(),
+                reports.stream().anyMatch(SubscriberReport::mayBePolled));
     }
 }

@@ -162,6 +162,7 @@ public final class DrainCalls {
                                     (report, asked) -> DrainResponse.newBuilder()
                                             .setOverride(ServiceEncoder.override(entry))
                                             .setPropagation(report)
+                                            .setExpiryMs(expiryMs(selection, List.of(one)))
                                             .setMigrating(isMigrating(List.of(one)))
                                             .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
                                             .build());
@@ -256,6 +257,7 @@ public final class DrainCalls {
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained(found.drainedBy(selection))
                 .setPollingMs(pollingMs(reports.values()))
+                .setExpiryMs(expiryMs(selection, found.services()))
                 .addAllLostMembers(reports.values().stream()
                         .flatMap(each -> each.getLostMembersList().stream())
                         .distinct()
@@ -265,6 +267,15 @@ public final class DrainCalls {
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))
                 .build();
+    }
+
+    /** An instance that a held drain covers already stays out of traffic, too. */
+    private long expiryMs(Selection selection, List<Forecast> all) {
+        boolean isHeld = selection.drain().isHeld()
+                || all.stream()
+                        .flatMap(each -> each.selected().stream())
+                        .allMatch(each -> each.drains().stream().anyMatch(Drain::isHeld));
+        return isHeld ? 0 : registry.limits().overrides().expiryMs();
     }
 
     private static long pollingMs(Collection<Propagation> reports) {

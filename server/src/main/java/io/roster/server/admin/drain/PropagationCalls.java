@@ -108,7 +108,9 @@ public final class PropagationCalls {
                             return message(
                                     registry.snapshot(service),
                                     SubscriberReport.sum(List.of(missing, own, others)),
-                                    atStart.max(propagation.pollingDelay(service)));
+                                    propagation.mayBePolled() || others.mayBePolled()
+                                            ? atStart.max(propagation.pollingDelay(service))
+                                            : PollingDelay.NONE);
                         });
     }
 

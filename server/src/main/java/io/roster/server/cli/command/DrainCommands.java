@@ -2,13 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainRequest;
 import io.roster.proto.v1.DrainResponse;
+import io.roster.proto.v1.InstanceKey;
+import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.InstanceSelector;
 import io.roster.proto.v1.ListDrainsRequest;
 import io.roster.proto.v1.ListDrainsResponse;
+import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.SingleInstance;
@@ -17,7 +22,10 @@ import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.DurationOptions;
 import io.roster.server.cli.command.common.Table;
+import io.roster.server.text.Durations;
+import io.roster.server.text.Host;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -121,6 +129,7 @@ final class DrainCommands {
                     .forEach(each ->
                             invocation.warn(LastInstanceWarning.text(each.getService(), each.getFallsBackTo())));
             checkDetails(effect.hasDetails());
+            noteExpiry(effect.getExpiryMs());
             PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
             if (effect.getInstances() == 0) {
                 invocation.warn("no instance matches yet; the drain will apply to those that register later");
@@ -159,6 +168,7 @@ final class DrainCommands {
             // Beside an older server, the drain is an override.
             boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
             checkDetails(isDrain);
+            noteExpiry(drained.getExpiryMs());
             PropagationText.warnOfLost(drained.getPropagation().getLostMembersList(), invocation);
             if (drained.getMigrating()) {
                 invocation.warn(MIGRATING);
@@ -177,6 +187,13 @@ final class DrainCommands {
                 PropagationText.print(drained.getPropagation(), out);
             }
             return drained.getPropagation().getComplete();
+        }
+
+        private void noteExpiry(long expiryMs) {
+            if (expiryMs > 0 && !isJson()) {
+                invocation.progress("The drain expires when an instance has been gone for "
+                        + Durations.canonical(expiryMs) + ". For maintenance, repeat it with --hold.");
+            }
         }
 
         private void checkDetails(boolean areKnown) {
@@ -202,18 +219,38 @@ final class DrainCommands {
         @Parameters(index = "1", arity = "0..1", paramLabel = "IP:PORT", description = "The address of that instance.")
         private String address = "";
 
+        @Option(
+                names = "--ignore-not-found",
+                description =
+                        "Succeed if there is no such drain, as a startup script needs. Other failures still exit with 1.")
+        private boolean ignoresNotFound;
+
         @Override
         protected void run(Connection server, PrintWriter out) {
             if (!service.isEmpty() && (isSelecting() || address.isEmpty())) {
                 throw whichInstances();
             }
             if (service.isEmpty() && !isSelecting()) {
+                invocation.warnOfIgnored("for the list of drains", "--ignore-not-found");
                 list(server, out);
                 return;
             }
-            InstanceSelector selector = isSelecting()
-                    ? selector()
-                    : single(server, service, address).build();
+            try {
+                undrain(server, out);
+            } catch (StatusRuntimeException failure) {
+                if (!ignoresNotFound || failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                    throw failure;
+                }
+                invocation.progress(
+                        "Nothing was changed: " + failure.getStatus().getDescription());
+                if (isJson()) {
+                    print(DrainEffect.getDefaultInstance(), out);
+                }
+            }
+        }
+
+        private void undrain(Connection server, PrintWriter out) {
+            InstanceSelector selector = isSelecting() ? selector() : drained(server);
             print(
                     send(
                             selector,
@@ -222,6 +259,30 @@ final class DrainCommands {
                                             .setSelector(selector)
                                             .build())),
                     out);
+        }
+
+        /** An instance that is not registered may still be drained in another cluster than the default one. */
+        private InstanceSelector drained(Connection server) {
+            InstanceSelector.Builder selector = single(server, service, address);
+            SingleInstance.Builder one = selector.getInstanceBuilder();
+            if (ignoresNotFound && one.getKey().getCluster().isEmpty()) {
+                List<String> clusters = server
+                        .operator()
+                        .listOverrides(ListOverridesRequest.newBuilder()
+                                .setService(one.getService())
+                                .build())
+                        .getOverridesList()
+                        .stream()
+                        .filter(each -> each.getDrainsList().contains("instance"))
+                        .map(InstanceOverride::getInstance)
+                        .filter(key -> key.getPort() == one.getKey().getPort()
+                                && Host.same(key.getIp(), one.getKey().getIp()))
+                        .map(InstanceKey::getCluster)
+                        .distinct()
+                        .toList();
+                one.setKey(InstanceArgument.among(one.getKey(), clusters));
+            }
+            return selector.build();
         }
 
         private void list(Connection server, PrintWriter out) {

@@ -21,12 +21,16 @@ final class MemberDepartures {
     private final Supplier<List<MemberView>> members;
     private final EventLoop loop;
 
+    /** Called when a run has ended, also if its member was removed. */
+    private final Runnable onDeparture;
+
     /** When each recent run was last connected. A member can restart before its subscribers have reconnected. */
     private final Map<Run, Long> connectedMs = new ConcurrentHashMap<>();
 
     private record Run(String member, long epoch) {}
 
-    MemberDepartures(Supplier<List<MemberView>> members, EventLoop loop) {
+    MemberDepartures(Supplier<List<MemberView>> members, EventLoop loop, Runnable onDeparture) {
+        this.onDeparture = onDeparture;
         this.members = members;
         this.loop = loop;
         loop.every(RECORD_MS, this::recordRuns);
@@ -63,6 +67,9 @@ final class MemberDepartures {
             if (member.state() == MemberView.State.CONNECTED) {
                 connectedMs.put(new Run(member.name(), member.info().epoch()), nowMs);
             }
+        }
+        if (connectedMs.values().stream().anyMatch(lastMs -> lastMs < nowMs)) {
+            onDeparture.run();
         }
         connectedMs.values().removeIf(lastMs -> nowMs - lastMs > RECONNECT_MS);
     }

@@ -73,7 +73,7 @@ public final class SubscriberReports implements OtherSubscribers {
         this.propagation = propagation;
         this.loop = loop;
         membership.questions().answerWith(this::behindHere);
-        var departures = new MemberDepartures(() -> membership.view().members(), loop);
+        var departures = new MemberDepartures(() -> membership.view().members(), loop, propagation::expectPolls);
         propagation.returning().watchCluster(departures::describe);
     }
 
@@ -124,7 +124,8 @@ public final class SubscriberReports implements OtherSubscribers {
             switch (member.state()) {
                 case CONNECTED -> connected.add(member.name());
                 case COPYING, LOST -> reports.add(CompletableFuture.completedFuture(ofSilent(member)));
-                case ENDED, SELF -> {}
+                case ENDED -> reports.add(CompletableFuture.completedFuture(SubscriberReport.GONE));
+                case SELF -> {}
             }
         }
         ConfirmChangesRequest confirm = ConfirmChangesRequest.newBuilder()
@@ -227,14 +228,15 @@ public final class SubscriberReports implements OtherSubscribers {
                                     Math.max(1, deadlineMs - loop.nowMs()),
                                     request.getSkipSilent()));
                 })
-                .thenApply(SubscriberReports::stored);
+                .thenApply(this::stored);
     }
 
-    private static io.roster.proto.cluster.v1.SubscriberReport stored(SubscriberReport report) {
+    private io.roster.proto.cluster.v1.SubscriberReport stored(SubscriberReport report) {
         io.roster.proto.cluster.v1.SubscriberReport.Builder message =
                 io.roster.proto.cluster.v1.SubscriberReport.newBuilder()
                         .setSubscribers(report.subscribers())
                         .setBehind(report.behind())
+                        .setUnpolled(!propagation.mayBePolled())
                         .setProblem(report.problem());
         report.progress()
                 .forEach(each -> message.addStates(SubscriberState.newBuilder()
@@ -264,6 +266,8 @@ public final class SubscriberReports implements OtherSubscribers {
                                 each.getSentRevision(),
                                 each.getBehindMs()))
                         .toList(),
-                message.getProblem());
+                message.getProblem(),
+                List.of(),
+                !message.getUnpolled());
     }
 }

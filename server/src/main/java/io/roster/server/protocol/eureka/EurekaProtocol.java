@@ -49,6 +49,7 @@ public final class EurekaProtocol implements Feature {
     private final LeaseCalls leases;
     private final EditCalls edits;
     private final HttpApi api;
+    private final Propagation propagation;
 
     public EurekaProtocol(
             String namespace,
@@ -64,6 +65,7 @@ public final class EurekaProtocol implements Feature {
         this.access = commands.access();
         this.usages = clients.usages();
         this.readIndex = readIndex;
+        this.propagation = propagation;
         this.catalogs = new Catalogs(registry, access, namespace, workers);
         this.lists = registry.lists().states();
         this.api = new EurekaApi(access.authenticator());
@@ -94,6 +96,7 @@ public final class EurekaProtocol implements Feature {
 
     @Override
     public void start() {
+        propagation.expectPolls();
         catalogs.start();
     }
 
@@ -152,6 +155,7 @@ public final class EurekaProtocol implements Feature {
     /** A client replaces its whole list with a response. After an error, it keeps its list and tries another server. */
     private void read(Router router, String path, RequestCall call) {
         router.add("GET", path, api, Permission.READ_ANY, exchange -> {
+            propagation.expectPolls();
             usages.countRequest(exchange.caller().authenticatedName());
             lists.requireComplete();
             if (readIndex.mayBeStale()) {

@@ -13,10 +13,7 @@ record PollingClients(Registry registry, String namespace) {
     /** By default, a client polls every 30 s, and Spring Cloud's load balancer keeps the result for another 35 s. */
     private static final long OLD_LIST_MS = 65_000;
 
-    /**
-     * This does not depend on the polls that this member has seen: the clients may all use another one, or one that has
-     * just crashed.
-     */
+    /** The delay if there are such clients. They may all use another member, so the caller finds that out. */
     PollingDelay delayOf(ServiceSnapshot list) {
         long changedAtMs = Math.max(list.validFromMs(), registry.lists().hiddenChangedAtMs(list.service()));
         long leftMs = changedAtMs + OLD_LIST_MS - registry.clock().rising().nowMs();

@@ -70,6 +70,8 @@ final class OptionWalk {
         // Without ROSTER_NAMESPACE, -A only states the default. NamespacesTest covers it.
         List<OptionSpec> options = ClientCommands.parser(command).getCommandSpec().options().stream()
                 .filter(option -> !option.longestName().equals(AllNamespaces.OPTION))
+                // It acts only on a failure, and every form here succeeds. DrainLifetimeTest covers it.
+                .filter(option -> !option.longestName().equals("--ignore-not-found"))
                 .toList();
         List<String> problems = new ArrayList<>();
         for (OptionSpec option : options) {

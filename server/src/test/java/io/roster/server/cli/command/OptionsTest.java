@@ -130,6 +130,7 @@ class OptionsTest {
                 "config apply --fail-if",
                 "config apply --require-start",
                 "config apply --deadline"));
+        accepted.add("undrain --ignore-not-found");
         for (String line : forms()) {
             String form = line.replace("REVISION", revision)
                     .replace("WRITE_ID", line.contains("WRITE_ID") ? latestWrite() : "")

@@ -8,6 +8,7 @@ import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.loop.ManualLoops;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +17,9 @@ class MemberDeparturesTest {
 
     private final ManualLoops loops = new ManualLoops(1);
     private List<MemberView> members = List.of();
-    private final MemberDepartures departures = new MemberDepartures(() -> members, loops.get(0));
+    private final AtomicInteger departed = new AtomicInteger();
+    private final MemberDepartures departures =
+            new MemberDepartures(() -> members, loops.get(0), departed::incrementAndGet);
 
     @ParameterizedTest
     @CsvSource({
@@ -48,6 +51,17 @@ class MemberDeparturesTest {
 
         loops.advance(500);
         assertThat(departures.describe()).isEmpty();
+    }
+
+    @Test
+    void aRemovedMemberIsReportedAlthoughItIsNoLongerListed() {
+        see(MemberView.State.CONNECTED, MemberInfo.Phase.SERVING, 0, 1);
+        loops.advance(10_000);
+        assertThat(departed).hasValue(0);
+
+        members = List.of();
+        loops.advance(500);
+        assertThat(departed).hasPositiveValue();
     }
 
     private void see(MemberView.State state, MemberInfo.Phase phase, long stateMs, long epoch) {
