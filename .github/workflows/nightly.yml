@@ -41,6 +41,8 @@ jobs:
         run: |
           apt-get update -qq
           apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git procps unzip
+          # Maven ignores HOME, but the cache of setup-java is there.
+          mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:

@@ -37,10 +37,10 @@ jobs:
           java-version: 17
       - name: Build the packages, and try the libraries in a new project
         run: server/release/check-libraries
-      - name: Build the image
+      - name: Build the image, and restore a backup with it
         run: |
           docker build -t "roster:$VERSION" target/release
-          docker run --rm "roster:$VERSION" --version
+          server/release/check-image "roster:$VERSION"
           docker save "roster:$VERSION" | gzip >"target/roster-image-$VERSION.tar.gz"
       - name: Check that the archive alone builds an image
         run: |

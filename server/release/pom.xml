@@ -177,6 +177,18 @@ SPDX-License-Identifier: Apache-2.0
                   </mapper>
                 </data>
                 <data>
+                  <src>${project.basedir}/debian/copyright</src>
+                  <type>file</type>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/roster</prefix>
+                    <user>root</user>
+                    <group>root</group>
+                    <filemode>644</filemode>
+                    <dirmode>755</dirmode>
+                  </mapper>
+                </data>
+                <data>
                   <src>${project.basedir}/debian/roster.conf</src>
                   <type>file</type>
                   <conffile>true</conffile>

@@ -6,6 +6,9 @@
 replicas: 3
 # The chart rejects a change of replicas that could lose the quorum or stall the update. true allows it anyway.
 forceScaling: false
+# true replaces each server with an idle container on its volume, in which you can restore a backup. Roster is down
+# meanwhile. See "Disaster recovery on Kubernetes" in the manual.
+maintenance: false
 image:
   repository: roster
   # Default: the version of the chart.

@@ -141,7 +141,7 @@ Templates can read neither the schema nor values.yaml, so the names are listed h
   "signOnSecret" "settings" "env" "envFrom" "extraVolumes" "extraVolumeMounts" "commonLabels" "podLabels"
   "podAnnotations" "service" "ingress" "serviceMonitor" "storage" "resources" "podSecurityContext" "securityContext"
   "serviceAccount" "topologySpreadConstraints" "affinity" "terminationGracePeriodSeconds" "extraContainers"
-  "nodeSelector" "tolerations" "nameOverride" "fullnameOverride" "offlineNameOverrides" "global" }}
+  "nodeSelector" "tolerations" "nameOverride" "fullnameOverride" "offlineNameOverrides" "maintenance" "global" }}
 {{- $known = concat $known (include "roster.podFields" . | fromJsonArray) }}
 {{- $unknown := list }}
 {{- range $key, $_ := .Values }}

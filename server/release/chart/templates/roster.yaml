@@ -140,6 +140,10 @@ spec:
           {{- with .Values.envFrom }}
           envFrom: {{ toJson . }}
           {{- end }}
+          {{- if .Values.maintenance }}
+          # As process 1, sleep alone would ignore SIGTERM.
+          command: [sh, -c, "trap exit TERM; sleep infinity & wait"]
+          {{- else }}
           args:
             {{- /* A setting replaces the chart's option, since the server rejects a repeated one. */}}
             {{- range include "roster.options" . | fromYamlArray }}
@@ -188,6 +192,7 @@ spec:
               scheme: {{ $scheme }}
             timeoutSeconds: 5
             failureThreshold: 6
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - name: data

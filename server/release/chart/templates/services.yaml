@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 {{- $name := include "roster.fullname" . }}
 {{- $ports := include "roster.ports" . | fromJson }}
+{{- $isMixed := eq (get (.Values.settings | default dict) "allow-plain-text" | toString | lower) "true" }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -18,19 +19,19 @@ spec:
   selector:
     app: {{ $name }}
   # By number: the pods of an earlier chart have no port names, and must get traffic during the upgrade.
-  # Without appProtocol, a service mesh would take the names http and grpc for plaintext.
+  # Without appProtocol, a service mesh would take the names http and grpc for plaintext. With tcp, it passes both on.
   ports:
     - name: http
       port: 8848
       targetPort: {{ $ports.http }}
       {{- if not .Values.insecure }}
-      appProtocol: https
+      appProtocol: {{ ternary "tcp" "https" $isMixed }}
       {{- end }}
     - name: grpc
       port: 9848
       targetPort: {{ $ports.grpc }}
       {{- if not .Values.insecure }}
-      appProtocol: tls
+      appProtocol: {{ ternary "tcp" "tls" $isMixed }}
       {{- end }}
 ---
 # Gives each server a name that the others can find before it is ready.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.manual.Runbook;
 import java.io.IOException;
@@ -101,6 +102,23 @@ class ChartIT {
     @EnumSource(names = {"FIXED_MEMBERS", "WITHOUT_NAME_OVERRIDES"})
     void anUpgradeKeepsTheNamesThatIgnoredTheOverrides(ChartVersion old) throws Exception {
         new NamingScenario(Release.in(plane, "baseline")).upgradeFrom(old);
+    }
+
+    @Test
+    void theManualRecoversFromLostQuorumRestoresAndDowngrades(@TempDir Path folder) throws Exception {
+        Packages.assumeRoot();
+        try (RecoveryScenario scenario = new RecoveryScenario(plane, folder)) {
+            scenario.run();
+        }
+    }
+
+    @Test
+    void portsThatAlsoAcceptPlainTextAreNotDeclaredAsTls() throws Exception {
+        Release release = Release.in(plane, "restricted");
+        release.apply(ChartVersion.CURRENT, "--set settings.allow-plain-text=true")
+                .succeeded();
+
+        assertThat(release.get("services").findValuesAsText("appProtocol")).containsExactly("tcp", "tcp", "tls");
     }
 
     @Test

@@ -27,6 +27,10 @@ enum ChartVersion {
         this.directory = directory;
     }
 
+    String version() {
+        return version;
+    }
+
     /** The server's jar in an image such as {@code roster:1.0.0}. No test runs the pods of older charts. */
     static String jarOf(String image) {
         return image.endsWith(':' + RELEASED.version)

@@ -104,7 +104,9 @@ final class Node implements AutoCloseable {
         String name = manifest.at("/metadata/name").asText();
         int ordinal = Integer.parseInt(name.substring(PREFIX.length()));
         Pod pod = pods.get(ordinal);
-        if (pod == null) {
+        if (manifest.at("/spec/containers/0").has("command")) {
+            syncIdle(name, manifest);
+        } else if (pod == null) {
             // The API server waits for the end of a deleted pod only if it has a node.
             release.call(
                     "POST",
@@ -125,14 +127,28 @@ final class Node implements AutoCloseable {
         }
     }
 
+    /** A pod in maintenance runs no server. It has no node either, so the API server deletes it at once. */
+    private void syncIdle(String name, JsonNode manifest) throws IOException, InterruptedException {
+        assertThat(manifest.at("/spec/containers/0").fieldNames())
+                .toIterable()
+                .noneMatch(field -> field.endsWith("Probe"));
+        if (!manifest.at("/status/phase").asText().equals("Running")) {
+            markReady(name);
+        }
+    }
+
     private void probe(String name, Pod pod, JsonNode condition) throws IOException, InterruptedException {
         if (!condition.path("type").asText().equals("Ready") && pod.passes("readinessProbe")) {
             check.onReady(pod);
-            release.call(
-                    "PATCH",
-                    "pods/" + name + "/status",
-                    "{status: {phase: 'Running', conditions: [{type: 'Ready', status: 'True'}]}}");
+            markReady(name);
         }
+    }
+
+    private void markReady(String name) throws IOException, InterruptedException {
+        release.call(
+                "PATCH",
+                "pods/" + name + "/status",
+                "{status: {phase: 'Running', conditions: [{type: 'Ready', status: 'True'}]}}");
     }
 
     /** Only existing pods have names. */

@@ -9,7 +9,9 @@ import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.manual.Runbook;
 import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,13 +54,17 @@ class DebianPackageIT {
 
     /** Starts the command of the unit, as its user. */
     private ExternalProgram start() {
-        return Packages.serve(folder, """
+        return Packages.serve(folder, unitCommand());
+    }
+
+    private static String unitCommand() {
+        return """
                 unit=root/usr/lib/systemd/system/roster.service
                 ids=$(grep "^$(sed -n 's/^User=//p' $unit):" root/etc/passwd | cut -d: -f3,4)
                 export JAVA_OPTS=-Xmx256m CACHE_DIRECTORY=$PWD/root/var/cache/$(sed -n 's/^CacheDirectory=//p' $unit)
                 exec setpriv --reuid=${ids%:*} --regid=${ids#*:} --clear-groups \\
                   $(sed -n 's/^ExecStart=/ /p' $unit | sed 's# /# root/#g') --data-dir=root/var/lib/roster
-                """);
+                """;
     }
 
     private RosterClient client() {
@@ -108,6 +114,7 @@ class DebianPackageIT {
                         "bash-completion/completions/roster",
                         "zsh/vendor-completions/_roster",
                         "fish/vendor_completions.d/roster.fish",
+                        "doc/roster/copyright",
                         "roster/sbom.json"))
                 .allSatisfy(file ->
                         assertThat(folder.resolve("root/usr/share/" + file)).isNotEmptyFile());
@@ -133,5 +140,83 @@ class DebianPackageIT {
                 .content()
                 .startsWith("roster:")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void rootFollowsTheRunbookAndTheServiceReadsTheResult() throws Exception {
+        try (PackagedServer server = installWithUser()) {
+            useJar(Packages.previousJar());
+            server.restart();
+            server.publish("before the upgrade");
+            useJar(ServerProgram.JAR);
+            server.restart();
+            server.publish("saved");
+            Runbook runbook = new Runbook(server, (line, only) -> asRoot(line).succeeded());
+            runbook.follow(Runbook.steps("Take a backup"), 0);
+            server.publish("a mistake");
+
+            runbook.follow(Runbook.steps("Restore a backup"), 0);
+            server.assertServes("saved");
+
+            server.publish("latest");
+            runbook.follow(Runbook.steps("Recover from lost quorum"), 0);
+            server.assertServes("latest");
+
+            useJar(Packages.previousJar());
+            runbook.follow(Runbook.steps("Downgrade"), 0);
+            server.assertServes("before the upgrade");
+        }
+    }
+
+    @Test
+    void unreadableDataIsNotLostData() throws Exception {
+        try (PackagedServer server = installWithUser()) {
+            server.restart();
+            server.publish("kept");
+            server.stop(List.of(0));
+
+            Packages.Result start = asRoot("chown -R root $DATA/durable; " + unitCommand());
+
+            assertThat(start.exitCode()).isOne();
+            assertThat(start.output())
+                    .hasLineCount(1)
+                    .contains(server.data(0) + "/durable: permission denied", "chown -R");
+            asRoot("chown -R --reference=$DATA $DATA").succeeded();
+            server.restart();
+            server.assertServes("kept");
+
+            // A directory that root has to create gets the owner of its parent.
+            asRoot("""
+                    ROSTER_DATA_DIR=$DATA roster backup roster.backup
+                    echo "data-dir=$DATA/new/disk" >new.conf
+                    roster restore roster.backup --config new.conf
+                    test -d $DATA/new/disk/durable
+                    """).succeeded();
+            assertThat(asRoot("find $DATA -user root").succeeded()).isEmpty();
+        }
+    }
+
+    private PackagedServer installWithUser() throws Exception {
+        asRoot(INSTALL + PACKAGE + """
+
+                printf 'port=%s\\nusers=%s\\n' ${ROSTER_SERVER#*:} $DATA/users.json >>root/etc/roster/roster.conf
+                printf '{"users": [{"name": "admin", "password": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}' \\
+                  "$(echo $ROSTER_PASSWORD | roster hash-password)" >$DATA/users.json
+                chown --reference=$DATA $DATA/users.json
+                """).succeeded();
+        return new PackagedServer(folder, folder.resolve("root/var/lib/roster"), port, DebianPackageIT::unitCommand);
+    }
+
+    private void useJar(Path jar) throws Exception {
+        asRoot("install -m 644 " + jar + " root/usr/share/roster/lib/roster-server.jar")
+                .succeeded();
+    }
+
+    private Packages.Result asRoot(String script) throws Exception {
+        return Packages.run(
+                folder,
+                "DATA=$PWD/root/var/lib/roster; export PATH=$PWD/root/usr/bin:$PATH XDG_CONFIG_HOME=$PWD ROSTER_USER=admin"
+                        + " ROSTER_PASSWORD=" + PackagedServer.PASSWORD + " ROSTER_SERVER=127.0.0.1:" + port + "; "
+                        + script);
     }
 }

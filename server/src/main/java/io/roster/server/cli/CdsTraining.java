@@ -4,6 +4,8 @@ package io.roster.server.cli;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.server.cli.jvm.Systemd;
+import io.roster.server.cli.logging.Logging;
 import io.roster.server.files.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,6 +49,7 @@ final class CdsTraining {
             detached.command().addAll(rest);
             detached.start();
         } else {
+            Logging.startEmbedded();
             train(Path.of(args[0]), rest);
         }
     }
@@ -145,7 +148,7 @@ final class CdsTraining {
         command.addAll(options);
         command.addAll(List.of(arguments));
         ProcessBuilder java = new ProcessBuilder(command).inheritIO();
-        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
+        java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_") || name.equals(Systemd.SOCKET));
         // They may select another collector.
         java.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         return java;

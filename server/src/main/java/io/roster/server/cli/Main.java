@@ -11,8 +11,10 @@ import io.roster.server.cli.jvm.ClassArchive;
 import io.roster.server.cli.jvm.NameCache;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.jvm.OutOfMemoryExit;
+import io.roster.server.cli.jvm.Systemd;
 import io.roster.server.cli.jvm.UnusedHeap;
 import io.roster.server.cli.logging.Logging;
+import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.settings.ConfigException;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -119,9 +122,7 @@ public final class Main {
         try {
             server = RosterServer.builder().config(config).start();
         } catch (IOException failure) {
-            fail(
-                    failure instanceof UnusableFileException ? EXIT_INVALID : EXIT_FAILED,
-                    String.valueOf(failure.getMessage()));
+            fail(failure instanceof UnusableFileException ? EXIT_INVALID : EXIT_FAILED, PrivateFiles.problem(failure));
             return;
         }
         UnusedHeap.release();
@@ -142,6 +143,7 @@ public final class Main {
                 server.dnsPort() == 0 ? "" : ", DNS port " + server.dnsPort(),
                 secondsSinceJvmStart(),
                 config.isOn(Setting.CONSOLE) ? "; console: " + url(config, server.port()) : ""));
+        Systemd.reportReady();
         ClassArchive.report();
         stopped.await();
     }
@@ -155,8 +157,21 @@ public final class Main {
     private static void endWithin(long ms) {
         Threads.oneEach("roster-watchdog").execute(() -> {
             Uninterruptibles.sleepUninterruptibly(ms, TimeUnit.MILLISECONDS);
-            Runtime.getRuntime().halt(EXIT_STOPPED);
+            // On another thread, because the log may hang as well.
+            CompletableFuture.runAsync(() -> logTimeout(ms), Threads.oneEach("roster-watchdog"))
+                    .orTimeout(1, TimeUnit.SECONDS)
+                    .whenComplete((logged, failure) -> Runtime.getRuntime().halt(EXIT_STOPPED))
+                    .join();
         });
+    }
+
+    private static void logTimeout(long ms) {
+        LoggerFactory.getLogger(Main.class)
+                .error(
+                        "the shutdown did not finish within {} ms, so the next start treats it as a crash. If the disk is slow"
+                                + " or the registry is large, raise --shutdown-grace",
+                        ms);
+        Logging.stop();
     }
 
     /** The start time of the process is less exact: the system counts it from a whole second. */

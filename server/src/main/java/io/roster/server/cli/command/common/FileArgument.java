@@ -77,7 +77,7 @@ public abstract sealed class FileArgument permits InputFile, OutputFile {
         } catch (IOException failure) {
             throw new IOException(
                     this + " needs a temporary file, which cannot be created (" + PrivateFiles.problem(failure)
-                            + "). Name a regular file, or set java.io.tmpdir to a writable directory.",
+                            + "). Name a regular file, or set TMPDIR (with java -jar: java.io.tmpdir) to a writable directory.",
                     failure);
         }
     }
