@@ -44,6 +44,7 @@ final class HealthUpdater {
                 change(target, instance.claim().client(), true, result);
             }
         } else if (result.outcome() == Outcome.REFUSED
+                || target.isUnproven
                 || target.history.hasFailed(target.check().fall())) {
             // One refused connection is enough: the machine has answered that no program listens.
             boolean isHeld =

@@ -53,6 +53,9 @@ final class ProbeTarget {
     /** Whether it has started as unhealthy, and has not been healthy since. */
     boolean awaitsFirstPass;
 
+    /** Whether it is listed as healthy, but may never have passed a check that it had to pass first. */
+    boolean isUnproven;
+
     boolean isRemoved;
 
     /** Why the last check did not run, or empty. */

@@ -159,13 +159,18 @@ final class ShardChecks implements CheckListener {
                 return;
             }
             target = add(service, key);
+            // Results are not in the Raft log, so a crash or a restore can bring the instance back without its own.
+            target.isUnproven = instance.check().startsUnhealthy()
+                    && instance.claim().instance().isPersistent();
         }
         HealthCheck check = target.check(instance);
         if (!check.equals(before)) {
             target.history.clear();
             if (!target.isRunning) {
                 // Checks of instances that were registered together do not begin together.
-                schedule(target, check.isSome() ? (long) (random.nextDouble() * check.intervalMs()) : 0);
+                schedule(
+                        target,
+                        check.isSome() && !target.isUnproven ? (long) (random.nextDouble() * check.intervalMs()) : 0);
             }
         }
     }
@@ -320,6 +325,7 @@ final class ShardChecks implements CheckListener {
         if (result.outcome() == Outcome.NOT_RUN || !check.equals(target.check())) {
             return;
         }
+        target.isUnproven &= result.outcome() != Outcome.PASSED;
         target.history.add(result.outcome() == Outcome.PASSED);
         if (result.outcome() != Outcome.NO_ANSWER) {
             contact(target, Contact.ANSWERING);

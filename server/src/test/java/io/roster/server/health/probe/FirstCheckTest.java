@@ -84,6 +84,21 @@ class FirstCheckTest {
         assertThat(node.list("orders")).containsExactly(A);
     }
 
+    @Test
+    void aRestoredPersistentInstanceIsCheckedAtOnceAndOneFailureDecides() {
+        PersistentInstances restored = new PersistentInstances(node);
+        restored.register("db", at(A, CHECK));
+        restored.register("db", at("10.0.0.2:80", CHECK));
+        prober.answers(A, Outcome.FAILED);
+        startChecks();
+        node.advance(300);
+        assertThat(node.list("db")).containsExactly(A + " unhealthy", "10.0.0.2:80");
+
+        prober.allAnswer(Outcome.FAILED);
+        node.advance(11_500);
+        assertThat(node.list("db")).contains("10.0.0.2:80");
+    }
+
     private void registerReadyInstance() {
         startChecks();
         provider.registers("orders", at(A, CHECK));

@@ -34,7 +34,11 @@ final class PersistentInstances implements CommandExecutor {
     }
 
     void register(String service, String address) {
-        put(service(service), at(address).asPersistent(), Ack.ignored());
+        register(service, at(address));
+    }
+
+    void register(String service, Instance instance) {
+        put(service(service), instance.asPersistent(), Ack.ignored());
         node.settle();
     }
 
