@@ -50,7 +50,7 @@ groups:
         expr: roster_problem{kind="certificate"} == 1
         for: 1m
         annotations:
-          summary: "A certificate of {{ $labels.instance }} will expire soon, or has expired; roster status names it"
+          summary: "A certificate of {{ $labels.instance }} will expire soon, or is not valid now; roster status names it"
       - alert: RosterAuditLogFailing
         expr: roster_problem{kind="audit-log"} == 1
         for: 1m

@@ -8,7 +8,7 @@ export const chinese = {
   '(and clients that poll)': '（以及轮询的客户端）',
   '* for all': '* 表示全部',
   'A change reaches {0} {0|service|services}:': '变更会影响 {0} 个服务：',
-  'A certificate is expiring': '证书即将或已经过期',
+  'A certificate is expiring or invalid': '证书即将过期或不在有效期内',
   'A changed file was rejected': '修改后的文件被拒绝',
   'A client that follows a configuration.': '监听某个配置的客户端。',
   'A client that follows the instances of a service.': '订阅某个服务实例列表的客户端。',

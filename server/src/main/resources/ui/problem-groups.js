@@ -112,7 +112,7 @@ export const memberProblems = {
   KIND_DATA_LOST: t('Durable data was lost'),
   KIND_CONFIG_HISTORY: t('Old versions are dropped early'),
   KIND_DISK_SPACE: t('The disk is nearly full'),
-  KIND_CERTIFICATE: t('A certificate is expiring'),
+  KIND_CERTIFICATE: t('A certificate is expiring or invalid'),
 };
 
 /** @type {(report?: Report) => Row[]} */

@@ -52,7 +52,7 @@ public record Problem(Kind kind, String reason, String remedy) {
                 "give the history more room, or lower --config-history-versions or --config-history-days"),
         DISK_SPACE("rejects publishes of configurations", "enlarge or free its disk; publishes resume by themselves"),
         CERTIFICATE(
-                "has an expiring certificate",
+                "has an expiring or invalid certificate",
                 "renew it, or remove a CA that is no longer used; the server reloads the files by itself");
 
         private final String summary;

@@ -61,13 +61,17 @@ public record CertificateLifetime(String setting, Path file, String subject, Ins
         }
     }
 
-    /** A problem from the last tenth of the period on. Tools that renew certificates do so earlier. */
+    /** A problem before the period, and from its last tenth on. Tools that renew certificates do so earlier. */
     public Stream<Problem> problems(Instant now) {
+        String name = setting + ": " + subject + " in " + file;
+        if (now.isBefore(start)) {
+            return Problem.Kind.CERTIFICATE.because(
+                    name + " is not valid before " + start, "put the previous certificate back, or correct the clock");
+        }
         Duration warning = Collections.min(List.of(Duration.between(start, end).dividedBy(10), LONGEST_WARNING));
         if (now.isBefore(end.minus(warning))) {
             return Stream.empty();
         }
-        return Problem.Kind.CERTIFICATE.because(setting + ": " + subject + " in " + file
-                + (now.isAfter(end) ? " has expired at " : " expires at ") + end);
+        return Problem.Kind.CERTIFICATE.because(name + (now.isAfter(end) ? " has expired at " : " expires at ") + end);
     }
 }

@@ -42,7 +42,8 @@ class CertificateLifetimeTest extends Sites {
         "P3650D,P89D,1",
         "PT1H,PT7M,0",
         "PT1H,PT5M,1",
-        "PT1H,-P1D,1"
+        "PT1H,-P1D,1",
+        "PT1H,PT2H,1"
     })
     void theWarningBeginsWithTheLastTenth(Duration lifetime, Duration left, int problems) {
         Instant end = Instant.EPOCH.plus(lifetime);
@@ -53,7 +54,8 @@ class CertificateLifetimeTest extends Sites {
     @Test
     void aStandaloneServerWarnsUntilItsCertificateIsRenewed() throws IOException {
         Site site = site("data", install(lasting.issue("CN=server", NEARLY_OVER)));
-        assertThat(site.roster("status")).contains("has an expiring certificate", "tls-cert: CN=server", "renew it");
+        assertThat(site.roster("status"))
+                .contains("has an expiring or invalid certificate", "tls-cert: CN=server", "renew it");
         assertThat(metric(site, "roster_problem{kind=\"certificate\"}")).isOne();
         assertThat(metric(site, "roster_certificate_expiry_timestamp_seconds{setting=\"tls-cert\"}")
                         - Instant.now().getEpochSecond())
