@@ -130,7 +130,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** The same failure with advice. */
     IOException explained(IOException unusable) {
-        String user = System.getProperty("user.name");
+        String user = userName();
         String text = PrivateFiles.problem(unusable);
         if (Files.isRegularFile(path)) {
             text = path + " is a file (expected: a directory)";
@@ -142,6 +142,15 @@ public final class DataDirectory implements AutoCloseable {
                     + ' ' + path;
         }
         return new IOException("data-dir: " + text, unusable);
+    }
+
+    /** A container's user may have only a number. */
+    private static String userName() {
+        try {
+            return Files.getOwner(Path.of("/proc/self")).getName();
+        } catch (IOException notLinux) {
+            return System.getProperty("user.name");
+        }
     }
 
     public Path path() {

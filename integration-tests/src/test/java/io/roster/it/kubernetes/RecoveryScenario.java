@@ -33,6 +33,7 @@ final class RecoveryScenario implements AutoCloseable {
     private final Release release;
     private final Path folder;
     private final Node node;
+    private String variables = "";
 
     RecoveryScenario(ControlPlane plane, Path folder) throws IOException, InterruptedException {
         this.release = Release.in(plane, "restricted");
@@ -79,13 +80,15 @@ final class RecoveryScenario implements AutoCloseable {
                 .split("\n(?! |done)", -1)) {
             if (command.startsWith("helm ")) {
                 helm(command.substring("helm ".length()));
+            } else if (command.startsWith("BACKUP=")) {
+                variables = Packages.run(folder, "echo " + command).succeeded();
             } else if (command.equals("kubectl delete pod -l app=roster")) {
                 release.call("DELETE", "pods?labelSelector=app%3Droster", "{}");
             } else if (command.equals("kubectl rollout status statefulset/roster")) {
                 node.rollOut();
             } else {
                 assertThat(node.size()).as("running servers").isZero();
-                Packages.run(folder, KUBECTL.formatted(Packages.LIKE_IMAGE, jar()) + command)
+                Packages.run(folder, KUBECTL.formatted(Packages.LIKE_IMAGE, jar()) + variables + command)
                         .succeeded();
             }
         }

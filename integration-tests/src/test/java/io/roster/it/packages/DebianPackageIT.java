@@ -180,7 +180,9 @@ class DebianPackageIT {
             assertThat(start.exitCode()).isOne();
             assertThat(start.output())
                     .hasLineCount(1)
-                    .contains(server.data(0) + "/durable: permission denied", "chown -R");
+                    .contains(
+                            server.data(0) + "/durable: permission denied",
+                            "chown -R " + Files.getOwner(server.data(0)).getName());
             asRoot("chown -R --reference=$DATA $DATA").succeeded();
             server.restart();
             server.assertServes("kept");
