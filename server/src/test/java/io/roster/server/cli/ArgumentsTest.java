@@ -76,6 +76,8 @@ class ArgumentsTest {
                         || type(name).getName().matches("java\\.n?io\\..*"))
                 // The setting of the server, which is the same for all local commands.
                 .filteredOn(name -> !name.endsWith("--data-dir"))
+                // The server's own option, which SettingsFile reads as an InputFile.
+                .filteredOn(name -> !name.matches("(backup|restore|recover) --config"))
                 .contains("restore FILE", "--token-file")
                 .allSatisfy(name -> assertThat(type(name)).as(name).isIn(InputFile.class, OutputFile.class));
     }
