@@ -64,13 +64,15 @@ record ServerBase(
     static ServerBase open(
             ServerConfig config, Resources resources, Supplier<LogPeers> peers, UnaryOperator<EventLoop> clock)
             throws IOException {
+        // Before access control creates a key there, which would make another product's directory look like ours.
+        DataDirectory.open(config.dataDirectory(), DataDirectory.Use.SERVE_FROM_MEMORY)
+                .close();
         Path keyPath = config.secretKeys();
         SecretKeyFile secretKeys = keyPath == null ? null : SecretKeyFile.open(keyPath, config.dataDirectory());
         Workers workers = resources.add(new Workers());
         FileWatcher files = resources.add(new FileWatcher(workers));
         TlsFiles tlsFiles = config.tls();
         ServerTls tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, files);
-        DataDirectory directory = resources.add(DataDirectory.open(config.dataDirectory(), useOfDirectory(config)));
         NettyEventLoops loops =
                 resources.add(new NettyEventLoops(config.eventLoops(), config.count(Setting.MAX_QUEUED_COMMANDS)));
         StreamLimits streams = config.streamLimits();
@@ -85,6 +87,8 @@ record ServerBase(
                     + ": the token-key is a public example, with which anyone can log in. Replace it"
                     + " with a secret key, here and in Nacos");
         }
+        // Locked last, so that invalid security settings have their own exit code beside a running server, too.
+        DataDirectory directory = resources.add(DataDirectory.open(config.dataDirectory(), useOfDirectory(config)));
         // Only now: access control has reported a key that others could read.
         directory.restrict();
         long heartbeatMs = config.limits().heartbeats().intervalMs();
