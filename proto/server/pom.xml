@@ -42,6 +42,26 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <executions>
+          <!-- Generated classes lack the comments of the API, which gRPC reflection serves. -->
+          <execution>
+            <id>api-comments</id>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/../src/main/proto</sourceDirectory>
+              </sourceDirectories>
+              <outputDescriptorFile>${project.build.outputDirectory}/roster/v1/comments.desc</outputDescriptorFile>
+              <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
+              <ignoreProjectDependencies>true</ignoreProjectDependencies>
+              <javaEnabled>false</javaEnabled>
+              <binaryMavenPlugins combine.self="override"/>
+              <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <!-- Nothing here is written by hand: no lints, no checkers. -->

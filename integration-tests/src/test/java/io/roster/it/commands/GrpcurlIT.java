@@ -107,7 +107,7 @@ class GrpcurlIT {
     @Test
     void grpcurlItselfListsDescribesAndCalls() throws Exception {
         assertThat(grpcurl("{}", "list")).contains("roster.v1.Registry");
-        assertThat(grpcurl("{}", "describe", "roster.v1.Registry")).contains("rpc RegisterInstance");
+        assertThat(grpcurl("{}", "describe", "roster.v1.Registry")).containsPattern("// .+\n *rpc RegisterInstance");
         String service = "{\"service\":{\"name\":\"by-grpcurl\"}";
 
         assertThat(grpcurl(service + ",\"instance\":{\"ip\":\"10.0.0.1\",\"port\":80}}", REGISTRY + "RegisterInstance"))

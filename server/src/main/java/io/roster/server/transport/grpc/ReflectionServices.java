@@ -7,12 +7,14 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.rpc.ErrorDetailsProto;
 import com.google.rpc.StatusProto;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The reflection services, with which tools read the schemas of all services. They also know the types of the error
@@ -23,7 +25,10 @@ final class ReflectionServices {
     private ReflectionServices() {}
 
     static List<ServerServiceDefinition> definitions() {
-        return List.of(withErrorDetails(ProtoReflectionServiceV1.newInstance().bindService()), v1Alpha());
+        SchemaComments comments = new SchemaComments();
+        return Stream.of(withErrorDetails(ProtoReflectionServiceV1.newInstance().bindService()), v1Alpha())
+                .map(service -> ServerInterceptors.intercept(service, comments))
+                .toList();
     }
 
     /** Older tools use this version of the protocol; gRPC marks it as deprecated. */

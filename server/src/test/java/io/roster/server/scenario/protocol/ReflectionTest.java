@@ -4,6 +4,10 @@ package io.roster.server.scenario.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -12,11 +16,13 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -60,31 +66,38 @@ class ReflectionTest {
                 "roster.v1.Registry"
             })
     void reflectionKnowsTheTypesOfServicesAndErrorDetails(String symbol) throws Exception {
-        assertThat(fileContaining(symbol).hasFileDescriptorResponse()).isTrue();
+        assertThat(fileContaining(symbol, "v1").hasFileDescriptorResponse()).isTrue();
     }
 
-    private ServerReflectionResponse fileContaining(String symbol) throws Exception {
-        CompletableFuture<ServerReflectionResponse> first = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> requests = ServerReflectionGrpc.newStub(channel)
-                .serverReflectionInfo(new StreamObserver<>() {
-                    @Override
-                    public void onNext(ServerReflectionResponse response) {
-                        first.complete(response);
-                    }
+    @ParameterizedTest
+    @ValueSource(strings = {"v1", "v1alpha"})
+    void reflectionHasTheCommentsOfEachFile(String version) throws IOException {
+        List<ByteString> files = fileContaining("roster.v1.Config", version)
+                .getFileDescriptorResponse()
+                .getFileDescriptorProtoList();
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        first.completeExceptionally(failure);
-                    }
+        assertThat(files).hasSizeGreaterThan(1);
+        for (ByteString encoded : files) {
+            FileDescriptorProto file = FileDescriptorProto.parseFrom(encoded);
+            String source = Resources.toString(Resources.getResource(file.getName()), StandardCharsets.UTF_8);
+            assertThat(file.getSourceCodeInfo().getLocationList().stream()
+                            .flatMap(location -> location.getLeadingComments().lines()))
+                    .isNotEmpty()
+                    .allMatch(source::contains);
+        }
+    }
 
-                    @Override
-                    public void onCompleted() {}
-                });
-        requests.onNext(ServerReflectionRequest.newBuilder()
-                .setFileContainingSymbol(symbol)
-                .build());
-        requests.onCompleted();
-        return first.get(1, TimeUnit.MINUTES);
+    /** Both versions of the protocol have the same messages. */
+    private ServerReflectionResponse fileContaining(String symbol, String version) {
+        return ClientCalls.blockingUnaryCall(
+                channel,
+                ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
+                        .setFullMethodName("grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo")
+                        .build(),
+                CallOptions.DEFAULT,
+                ServerReflectionRequest.newBuilder()
+                        .setFileContainingSymbol(symbol)
+                        .build());
     }
 
     @Test
