@@ -21,7 +21,7 @@ await query.fill('');
 await click('Start the rollout');
 
 await see('the exclusion app:reprot matches no known listener');
-await see('Requires a start with the content');
+await see('Startup test: on');
 const clients = page.getByRole('region', { name: 'Canary rollout' }).getByRole('row');
 await clients.filter({ hasText: /report at 127.0.0.9:8080.*chosen/s }).waitFor();
 await see(/report at 127.0.0.9:8080 .* needs a restart/);

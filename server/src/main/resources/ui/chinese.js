@@ -476,7 +476,7 @@ export const chinese = {
   'Repairs': '修复次数',
   'Repeat password': '再次输入',
   'Replication lag': '复制延迟',
-  'Requires a start with the content if a value needs a restart.': '若配置值需要重启才能生效，则须有客户端使用新内容启动。',
+  'Startup test: on, for values that need a restart.': '启动测试：已开启，针对需要重启才能生效的配置值。',
   'Restore': '恢复',
   'Restore revision {0}': '恢复到修订号 {0}',
   'Restore the previous content': '恢复上一个版本',

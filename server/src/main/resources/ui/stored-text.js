@@ -53,6 +53,9 @@ export function diffHref({ action, target = '', detail = '' }) {
 /** The messages that a rollout writes into the history, with their codes in RolloutText.java. @type {[RegExp, string][]} */
 const ROLLOUT_MESSAGES = [
   [/^rolled back at (\d+) %: clients failed$/, 'ROLLED_BACK'],
+  [/^rolled back at (\d+) %: a client rejected the content$/, 'ROLLED_BACK_REJECTED'],
+  [/^rolled back at (\d+) %: a client crashed, exited or lost its connection$/, 'ROLLED_BACK_GONE'],
+  [/^rolled back at (\d+) %: a client was not healthy$/, 'ROLLED_BACK_UNHEALTHY'],
   [/^rolled back at (\d+) %: the query returned a result$/, 'ROLLED_BACK_BY_QUERY'],
   [/^rolled back at (\d+) %: the step did not pass before its deadline$/, 'ROLLED_BACK_AT_DEADLINE'],
   [/^finished: all steps passed$/, 'ALL_STEPS_PASSED'],

@@ -57,7 +57,7 @@ class RolloutScenarios {
 
             assertThat(command.exitCode()).as("%s", command.output()).isEqualTo(3);
             assertThat(String.join("\n", command.output()))
-                    .contains("Rolled back", crashing.service(), "counts as crashed");
+                    .contains("Rolled back", crashing.service(), "counts as a crash");
             test.awaitConfig(STABLE);
             assertThat(reached(test, BAD)).isSubsetOf(canaries);
         }

@@ -37,8 +37,7 @@ class RolloutIT {
 
     private static final String GOOD = "good";
     private static final String LOST_CONNECTION = "has lost its connection";
-    private static final String HOW_TO_STOP = "a client that exits without a graceful shutdown counts as crashed,"
-            + " so close its Roster or Nacos client, deregister it or drain it before it stops";
+    private static final String HOW_TO_STOP = "if you stopped it on purpose, shut it down gracefully next time";
 
     /** A client that has been healthy with the content for more than 5 s may stop. */
     private static final long SETTLED_MS = 5_500;

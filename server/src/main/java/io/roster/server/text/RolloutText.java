@@ -13,7 +13,11 @@ public enum RolloutText implements Template {
     ONLY_STOP_OR_FINISH("an older release started the rollout of {0}, so it can only be aborted or promoted"
             + " until all servers are upgraded and running"),
     AT_STEP("at {0} %, {1}"),
+    /** Only in the history that releases up to 0.6 have written. */
     ROLLED_BACK("rolled back at {0} %: clients failed"),
+    ROLLED_BACK_REJECTED("rolled back at {0} %: a client rejected the content"),
+    ROLLED_BACK_GONE("rolled back at {0} %: a client crashed, exited or lost its connection"),
+    ROLLED_BACK_UNHEALTHY("rolled back at {0} %: a client was not healthy"),
     TOO_MANY_FAILED("{0} of {1} chosen clients of {2} failed: {3}"),
     ONE_APPLICATION("an unnamed application"),
     LEFT_EARLY("{0} started late or stopped before the step ended"),
@@ -41,8 +45,9 @@ public enum RolloutText implements Template {
     VALID_DEADLINE("longer than each step of {0}"),
     HOW_TO_EXCLUDE(
             "if it is a job that has ended normally, start the rollout again and exclude its application or user"),
-    HOW_TO_STOP("a client that exits without a graceful shutdown counts as crashed, so close its Roster"
-            + " or Nacos client, deregister it or drain it before it stops"),
+    HOW_TO_STOP("look for the cause in the application's log; if you stopped it on purpose, shut it down"
+            + " gracefully next time, because any other exit counts as a crash"),
+    AWAITS_RECONNECT("a client has {0} to reconnect before it counts as crashed, and no more are chosen meanwhile"),
     UNTESTED_FIRST("{0}; {1}"),
     START_UNTESTED(
             "some values were not tested, because they need a restart and no client of {0} has started with them"),

@@ -125,6 +125,11 @@ final class Failures {
         return Optional.ofNullable(fatal);
     }
 
+    /** The failure that ends the rollout: a fatal one, a failed start, or else the latest. There must be one. */
+    Failure decisive() {
+        return fatal().or(this::failedStart).orElseGet(() -> all.get(all.size() - 1));
+    }
+
     /** Without the first early stop of each application. */
     Map<Application, List<Failure>> counted() {
         return counted;

@@ -129,8 +129,7 @@ final class Judge {
                 .or(tally::tooManyFailures)
                 .or(() -> failures.failedStart().map(each -> RolloutText.STARTUP_FAILED.of(texts.failure(each))));
         if (harm.isPresent()) {
-            return rollBack(
-                    harm.get(), RolloutText.ROLLED_BACK.of(rollout.step().percent()));
+            return rollBack(harm.get(), texts.historyMessage(failures.decisive()));
         }
         if (analysis.state() == Analysis.State.FAILED) {
             return rollBack(
@@ -244,7 +243,7 @@ final class Judge {
     private Verdict rollBackWithout(Canary last) {
         Failure failure = Failure.of(last.place(), Failure.Kind.LOST, last.detail());
         failures.addFatal(failure);
-        Sentence message = RolloutText.ROLLED_BACK.of(rollout.step().percent());
+        Sentence message = texts.historyMessage(failure);
         return verdict(
                 progress(),
                 texts.rolledBack(texts.nonePassed(failure), List.of(), message, now.nowMs()),

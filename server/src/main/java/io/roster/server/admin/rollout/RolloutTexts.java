@@ -52,6 +52,9 @@ record RolloutTexts(Rollout rollout) {
                         .filter(each -> !each.detail().isEmpty())
                         .map(each -> about(each.place(), each.detail()))
                         .toList()),
+                awaited.places().stream().anyMatch(each -> each.condition() == Canary.Condition.BROKEN)
+                        ? RolloutText.AWAITS_RECONNECT.of(Durations.canonical(Rules.RETURN_MS))
+                        : Sentence.EMPTY,
                 some(awaited.toRestart().stream()
                         .map(each -> about(each, RolloutText.CANARY_MUST_RESTART.of()))
                         .toList()),
@@ -83,6 +86,16 @@ record RolloutTexts(Rollout rollout) {
         return all == 1
                 ? RolloutText.ONLY_CHOSEN_FAILED.of(name, named(failures))
                 : RolloutText.TOO_MANY_FAILED.of(failures.size(), all, name, named(failures));
+    }
+
+    /** The history's message for a rollback that this failure has caused. */
+    Sentence historyMessage(Failure cause) {
+        RolloutText text = switch (cause.kind()) {
+            case REJECTED -> RolloutText.ROLLED_BACK_REJECTED;
+            case CRASHED, CRASH_LOOP, LOST, STOPPED_EARLY -> RolloutText.ROLLED_BACK_GONE;
+            case UNHEALTHY -> RolloutText.ROLLED_BACK_UNHEALTHY;
+        };
+        return text.of(rollout.step().percent());
     }
 
     /** @param message for the history */
@@ -159,6 +172,9 @@ record RolloutTexts(Rollout rollout) {
                         RolloutText.STOPPED_BY_OPERATOR.of(),
                         RolloutText.ALL_STEPS_PASSED.of(),
                         RolloutText.ROLLED_BACK.of(rollout.step().percent()),
+                        RolloutText.ROLLED_BACK_REJECTED.of(rollout.step().percent()),
+                        RolloutText.ROLLED_BACK_GONE.of(rollout.step().percent()),
+                        RolloutText.ROLLED_BACK_UNHEALTHY.of(rollout.step().percent()),
                         RolloutText.ROLLED_BACK_BY_QUERY.of(rollout.step().percent()),
                         RolloutText.ROLLED_BACK_AT_DEADLINE.of(rollout.step().percent()))
                 .filter(own -> own.text().equals(change.message()))

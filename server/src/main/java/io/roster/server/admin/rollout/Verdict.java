@@ -67,8 +67,4 @@ record Verdict(
     boolean changes(Rollout rollout) {
         return outcome != null || !progress.equals(rollout.progress());
     }
-
-    boolean rollsBack() {
-        return outcome != null && outcome.kind() == Outcome.Kind.ROLLED_BACK;
-    }
 }

@@ -17,6 +17,7 @@ import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.text.Sentence;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -125,7 +126,7 @@ class JudgeTest {
 
         assertThat(site.reached()).isEmpty();
         assertThat(site.end(Outcome.Kind.ROLLED_BACK))
-                .contains("8 of 8 chosen clients of pool failed", "without a graceful shutdown");
+                .contains("8 of 8 chosen clients of pool failed", "counts as a crash");
     }
 
     @Test
@@ -449,6 +450,31 @@ class JudgeTest {
         start(WEB, 5, "5%:1m,100%:1m");
         site.restartProxy(MINUTE);
         assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("has lost its connection");
+    }
+
+    @Test
+    void aCrashSaysWhyTheRollbackWaitsAndWhereToLook() {
+        site.stop(start(WEB, 5, "5%:1m,100%:1m"), End.BROKEN);
+        site.advance(10_000);
+        assertThat(site.reason).contains("has lost its connection", "has 30s to reconnect");
+
+        assertThat(site.end(Outcome.Kind.ROLLED_BACK)).contains("look for the cause in the application's log");
+        assertThat(historyMessage()).isEqualTo("rolled back at 5 %: a client crashed, exited or lost its connection");
+    }
+
+    @Test
+    void theHistoryNamesTheFailureThatEndedTheRolloutAndNotAToleratedOne() {
+        site.stop(start(WEB, 15, "100%:2m"), End.BROKEN);
+        site.advance(40_000);
+        site.reached().get(0).isHealthy = false;
+
+        site.end(Outcome.Kind.ROLLED_BACK);
+
+        assertThat(historyMessage()).isEqualTo("rolled back at 100 %: a client was not healthy");
+    }
+
+    private String historyMessage() {
+        return Objects.requireNonNull(site.rollout().outcome()).change().message();
     }
 
     @Test

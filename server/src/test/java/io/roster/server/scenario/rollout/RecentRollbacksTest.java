@@ -39,7 +39,9 @@ class RecentRollbacksTest extends Sites {
         first.close();
 
         Site site = site("site");
-        eventually(() -> assertThat(site.roster("status")).contains("of a was rolled back at 100 %: clients failed"));
+        eventually(() -> assertThat(site.roster("status"))
+                .contains("of a was rolled back at 100 %: a client rejected the content"));
+        assertThat(site.roster("config", "history", "a")).contains("a client rejected the content");
         assertThat(metrics(site)).contains(counted("rolled-back", 0)).doesNotContain(NO_ROLLBACK);
         assertThat(problems(site, "other").hasRollbacks()).isFalse();
 

@@ -105,7 +105,7 @@ class RolloutQueriesTest extends Sites {
         assertThat(run(0, "config apply DIR/files --overwrite --require-start --rollout 100%:1s --fail-if " + QUERY))
                 .contains("warning: DEFAULT_GROUP/a.yaml: the query has no guard")
                 .containsPattern("Published for all.*the query has no guard");
-        assertThat(run(0, "rollout status a.yaml")).contains("Requires a start");
+        assertThat(run(0, "rollout status a.yaml")).contains("Startup test: on");
     }
 
     @Test

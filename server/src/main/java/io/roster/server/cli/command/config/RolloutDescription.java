@@ -99,7 +99,7 @@ final class RolloutDescription {
                     "Fails if: " + Table.printable(rollout.getFailIf().strip().replaceAll("\\s*\\R\\s*", " ")));
         }
         if (rollout.getRequireStart()) {
-            out.println("Requires a start with the content if a value needs a restart.");
+            out.println("Startup test: on, for values that need a restart.");
         }
         if (rollout.getDeadlineMs() != 0) {
             out.println("Deadline of each step: " + Durations.canonical(rollout.getDeadlineMs()));
