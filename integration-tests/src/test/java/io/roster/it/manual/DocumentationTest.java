@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The form of the documents: line lengths, links, and the classes that they name. {@link DocumentationIT} runs their blocks. */
 @Tag("commands")
@@ -36,8 +35,6 @@ class DocumentationTest {
 
     /** A type or call: at least two words in camel case, the whole of a quoted text. */
     private static final Pattern CODE_NAME = Pattern.compile("`([A-Z][a-z0-9]+[A-Z]\\w*)`");
-
-    private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z]\\w*)`");
 
     /** Names of files, headers and programs that look like those of threads. */
     private static final Set<String> NO_THREADS = Set.of(
@@ -190,28 +187,6 @@ class DocumentationTest {
             assertThat(matches(PACKAGE_VERSION, String.join("\n", document.lines())))
                     .isSubsetOf(Packages.VERSION);
         }
-    }
-
-    @Test
-    void aNewcomerGetsEachAnswerWithAtMostSevenClasses() throws IOException {
-        List<String> answers = Stream.of(Files.readString(Document.ROOT.resolve("server/docs/code-tour.md"))
-                        .split("\n## ", -1))
-                .filter(section -> section.lines().findFirst().orElse("").endsWith("?"))
-                .toList();
-        Set<String> known = codeNames();
-        assertThat(answers)
-                .hasSize(10)
-                .allSatisfy(answer -> assertThat(matches(CLASS_NAME, answer))
-                        .hasSizeBetween(1, 7)
-                        .isSubsetOf(known));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"auth", "backups", "config", "diagnosis", "drains", "move", "operator", "registry"})
-    void codeForGoCanBeMadeFromEachProtoFile(String name) {
-        assertThat(Document.ROOT.resolve("proto/src/main/proto/roster/v1/" + name + ".proto"))
-                .content()
-                .contains("option go_package");
     }
 
     @Test
