@@ -20,7 +20,11 @@ class TranslatedPagesTest {
     private static final Pattern CODE_OR_NUMBER = Pattern.compile("`[^`\n]+`|\\d+([.,]\\d+)*");
 
     @ParameterizedTest
-    @CsvSource({"../../README.md, README-zh.md", "docker-compose.md, docker-compose-zh.md"})
+    @CsvSource({
+        "../../README.md, README-zh.md",
+        "docker-compose.md, docker-compose-zh.md",
+        "tutorial.md, tutorial-zh.md"
+    })
     void aTranslationHasTheSectionsCommandsAndFiguresOfItsOriginal(String english, String chinese) {
         Document original = Document.read(Document.MANUAL.resolve(english));
         Document translation = Document.read(Document.MANUAL.resolve(chinese));

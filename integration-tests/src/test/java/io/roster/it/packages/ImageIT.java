@@ -14,7 +14,6 @@ import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.ProgramHome;
 import io.roster.it.fixture.Timeouts;
-import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.nacos.NacosProgram;
 import io.roster.it.fixture.nacos.NacosVersion;
 import io.roster.it.fixture.server.RosterProcess;
@@ -67,11 +66,7 @@ class ImageIT {
                         .allMatch(each -> each.getName().equals("lo")
                                 || each.inetAddresses().findAny().isEmpty()),
                 "the network is not only loopback");
-        String arguments = Document.read(Document.ROOT.resolve("README.md")).lines().stream()
-                .filter(line -> line.startsWith("docker build "))
-                .findFirst()
-                .orElseThrow()
-                .substring("docker build ".length());
+        String arguments = Packages.inInstallGuide("docker build ").get(0).substring("docker build ".length());
         Packages.run(folder, """
                 export TMPDIR=$PWD BUILDAH_ISOLATION=chroot
                 buildah="buildah --root $PWD/storage --runroot $PWD/run --storage-driver vfs"
@@ -83,7 +78,7 @@ class ImageIT {
                 container=$($buildah from --pull-never roster:%s)
                 $buildah inspect $container >image.json
                 mv $($buildah mount $container) root
-                """.formatted(base, Document.ROOT, arguments, Packages.VERSION))
+                """.formatted(base, Packages.FOLDER, arguments, Packages.VERSION))
                 .succeeded();
         config = JSON.readTree(folder.resolve("image.json").toFile()).at("/OCIv1/config");
     }

@@ -91,7 +91,7 @@ class SdkLibrariesIT {
         try (TestServer server = TestServer.start("--startup-grace=0");
                 ExternalProgram program = start("README.md", "shaded", server)) {
             await().atMost(Timeouts.PROCESS)
-                    .until(() -> program.hasPrinted(line -> line.startsWith("orders: [Instance")));
+                    .until(() -> program.hasPrinted(line -> line.startsWith("orders: [127.0.0.1:")));
         }
     }
 
