@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What real Eureka clients get from a registry. It runs against a real Eureka server and against Roster. Each use of {@link
- * #expected} is a difference that the manual's page eureka.md names.
+ * #expected} is a difference that the manual's page eureka-compatibility.md names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class EurekaContract {

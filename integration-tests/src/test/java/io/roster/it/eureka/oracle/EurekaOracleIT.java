@@ -69,7 +69,7 @@ class EurekaOracleIT {
 
     @Test
     void theManualHasTheSameDifferences() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../server/docs/eureka.md")).stream()
+        assertThat(Files.readAllLines(Path.of("../server/docs/eureka-compatibility.md")).stream()
                         .dropWhile(line -> !line.startsWith("| Situation | Eureka |"))
                         .takeWhile(line -> line.startsWith("|"))
                         .skip(2)
