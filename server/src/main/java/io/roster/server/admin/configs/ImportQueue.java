@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs imports and applies one at a time, because each can take seconds and much memory. Users take turns; without a
  * user, hosts do. Thread: any; no method blocks. Its monitor guards the queue and the count of tasks.
+ *
+ * <p>When the queue is full, the user with the largest share loses their latest request.
  */
 public final class ImportQueue {
 

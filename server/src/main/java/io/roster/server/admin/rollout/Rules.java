@@ -6,7 +6,7 @@ import io.roster.server.config.Place;
 import io.roster.server.config.Place.Mark;
 import io.roster.server.config.Rollout;
 
-/** The numbers in the rules of rollouts, which {@code docs/rollouts.md} states. */
+/** The numbers in the rules of rollouts, which {@code docs/rollout-reference.md} states. */
 final class Rules {
 
     /** In a large application, some clients always fail for other reasons: one of so many may. */

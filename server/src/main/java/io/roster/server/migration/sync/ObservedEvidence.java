@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The evidence for values without a history: the migration has seen the value in the source and then its change, on one
  * connection and without a sign of data loss in between, and a later read confirms the change. Guarded by its {@link SyncItem}.
+ *
+ * <p>A lost configuration is such a sign. For an instance, the migration's subscription must confirm the change too.
  */
 final class ObservedEvidence implements ChangeEvidence {
     static final long CONFIRM_MS = 1_000;
