@@ -65,7 +65,7 @@ The archive also gets target/archive, so that the manual can be followed without
       <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
     </replaceregexp>
     <replaceregexp match=" \((`[^`]+`) in the sources\)" replace="〔源码中的 \1〕" flags="g" encoding="UTF-8">
-      <fileset dir="target/root" includes="docs/*-zh.md"/>
+      <fileset dir="target/root" includes="docs/*-zh.*"/>
     </replaceregexp>
   </target>
 
