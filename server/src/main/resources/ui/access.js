@@ -50,7 +50,7 @@ const GrantFields = () => html`
 function Grants({ grants, onChange }) {
   return html`<ul class="plain">${grants.map((grant) => html`<li>${grantText(grant)}
       ${' '}<button type="button" aria-label=${t('Remove {0}', grantText(grant))} onClick=${() => onChange(grants.filter((each) => each !== grant))}>${t('Remove')}</button></li>`)}</ul>
-    <${Form} submit=${(grant) => onChange([...grants, grant])} button=${t('Add a permission')}><${GrantFields} /><//>`;
+    <${Form} secondary submit=${(grant) => onChange([...grants, grant])} button=${t('Add a permission')}><${GrantFields} /><//>`;
 }
 
 /** Creates or changes a user or, without `roles` to choose from, a role. */

@@ -32,7 +32,7 @@ function Comparison({ keys, onTarget }) {
   const button = (changes) => (keys.length > 1
     ? t('Copy {0} to {1}', changes, namespace)
     : t('Copy to {0}', namespace));
-  return html`<${Form} submit=${compare} button=${t('Compare')}>
+  return html`<${Form} secondary submit=${compare} button=${t('Compare')}>
       <${NamespaceField} label=${t('Target namespace')} value=${namespace} onChange=${choose} />
     <//>
     ${round > 0 && html`<${Batch} key=${round} tasks=${tasks} button=${button} done=${t('copied')} />`}`;

@@ -41,12 +41,13 @@ export function Export({ group, dataIdPrefix, onClose, onDone }) {
 /** @param {{configs: import('./config-parts.js').Configuration[], onClose: () => void}} props */
 export function ExportSelected({ configs, onClose }) {
   const namespaces = namespacesOf(configs);
+  /** @param {string} namespace */
+  const namesIn = (namespace) => configs.filter(({ key }) => key.namespace === namespace).map(({ key }) => nameOf(key));
   return html`<${Dialog} title=${t('Export configurations')} namespace=${namespaces.join(', ')} onClose=${onClose}>
     ${namespaces.length > 1 && html`<p class="soft">${t('An export file holds only one namespace.')}</p>`}
-    <ul class="config-changes">${namespaces.map((namespace) => {
-      const names = configs.filter(({ key }) => key.namespace === namespace).map(({ key }) => nameOf(key));
-      return html`<li><p>${names.join(', ')}</p>
-        <${Action} main run=${() => download({ namespace, names })}>${t('Export from {0}', namespace)}<//></li>`;
-    })}</ul>
+    <div class="row">${namespaces.map((namespace) => html`<${Action} main confirms=${namespaces.length === 1}
+      run=${() => download({ namespace, names: namesIn(namespace) })}>${t('Export from {0}', namespace)}<//>`)}</div>
+    <ul class="plain config-exported">${namespaces.map((namespace) => html`<li>
+      <strong>${namespace}</strong><div>${namesIn(namespace).join(', ')}</div></li>`)}</ul>
   <//>`;
 }

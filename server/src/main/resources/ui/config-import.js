@@ -7,7 +7,7 @@ import { call } from './api.js';
 import { Checked, Warnings } from './config-check.js';
 import { nameOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { warningsOf } from './config-warnings.js';
-import { Action, Badge, Dialog, Form, Table } from './parts.js';
+import { Action, Badge, Dialog, Form, reveal, Table } from './parts.js';
 import { fromServer, t } from './text.js';
 
 /**
@@ -68,13 +68,13 @@ function Preview({ request, result, onDone }) {
     return html`<${Outcome} error=${{ message }} />`;
   }
   if (error) return html`<${Outcome} error=${error} />`;
-  return html`<${Table} caption=${t('Preview')} columns=${columns} filter=${false}
+  return html`<${Warnings} ...${result} />
+    <${Table} caption=${t('Preview')} columns=${columns} filter=${false}
       rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
-    <${Warnings} ...${result} />
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
     ${result.refused
-      ? html`<p class="bad" role="status">${t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')}</p>`
-      : html`<p><${Action} main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//></p>`}`;
+      ? html`<p class="bad" role="status" ref=${reveal}>${t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')}</p>`
+      : html`<${Action} confirms main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//>`}`;
 }
 
 /** @param {{onClose: () => void, onDone: (note: string) => void}} props */
@@ -102,7 +102,7 @@ export function Import({ onClose, onDone }) {
   return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>
     <p class="soft">${t('The file is an export of this console or of Nacos, or a database dump of Nacos.')}
       ${' '}${t('All its configurations are published together, or none.')}</p>
-    <div class="config-form" onInput=${discard}><${Form} submit=${submit} button=${t('Preview')}>
+    <div class="config-form" onInput=${discard}><${Form} secondary submit=${submit} button=${t('Preview')}>
       <label>${t('File')}<input name="file" type="file" accept=".zip,.sql" required /></label>
       <${SelectedNamespace} />
       <label>${t('Group')}<input name="group" placeholder=${t('automatic')} /></label>

@@ -117,7 +117,8 @@ export function Recipients({ config, mode, gray, rule }) {
         : t('It reaches {0} of {1} {1|listener|listeners}.', ...numbers)}
         ${matching.length > reached.length
           && ` ${t('Listeners that keep their gray version: {0}.', count(matching.length - reached.length))}`}</p>
-      <ul class="recipients">
+      ${reached.length > 0 && html`<details><summary>${t('Addresses of the listeners')}</summary><ul class="recipients">
         ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${nameText(nameOf(each))}</li>`)}
-        ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}</ul>`}`;
+        ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}
+      </ul></details>`}`}`;
 }

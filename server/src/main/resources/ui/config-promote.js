@@ -71,8 +71,8 @@ function Choice({ configKey, draft, onClose }) {
     <div class="config-choices">${hunks.map(row)}</div>
     ${!hunks.length && html`<p class="soft">${t('The contents differ only in their line endings.')}</p>`}
     ${existing && html`<div class="notice">${t('This replaces your earlier draft in {0}.', configKey.namespace)}</div>`}
-    <div><button type="button" class="main" disabled=${!chosen.length} onClick=${open}>${t('Open the draft')}</button>
-    </div></div><//>`;
+    <button type="button" class="main confirm" disabled=${!chosen.length} onClick=${open}>${t('Open the draft')}</button>
+    </div><//>`;
 }
 
 /** @param {{configKey: ConfigKey, draft: Draft}} props The draft has the source's content and the target's base. */

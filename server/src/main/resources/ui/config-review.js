@@ -8,7 +8,7 @@ import { Recipients } from './config-listeners.js';
 import { ownRevision, useContent } from './config-versions.js';
 import { useWarnings } from './config-warnings.js';
 import { Difference } from './difference.js';
-import { Dialog, Failure } from './parts.js';
+import { Dialog, Failure, reveal } from './parts.js';
 import { t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
@@ -42,9 +42,9 @@ export function Review({ config, title, base, after, button, disabled, outdated,
       <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
       ${children}
       <${Failure} error=${error?.message !== outdated && error} />
-      ${isStale && html`<div class="notice" role="alert">
+      ${isStale && html`<div class="notice" role="alert" ref=${reveal}>
         ${outdated || t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
-      <div><button class="main" disabled=${disabled || isStale || after === undefined}>${button}</button></div>
+      <button class="main confirm" disabled=${disabled || isStale || after === undefined}>${button}</button>
     </form><//>`;
 }
 

@@ -6,7 +6,7 @@ import { html, useRef, useState } from './preact.js';
 import { overrideText, readRows } from './claims.js';
 import { AffectedConsumers } from './consumers.js';
 import { targetsOf } from './instance-actions.js';
-import { address, Dialog, Failure, Form } from './parts.js';
+import { address, Dialog, Failure, Form, reveal } from './parts.js';
 import { Success } from './success.js';
 import { count, t } from './text.js';
 
@@ -26,7 +26,7 @@ const Target = ({ row, result = {} }) => html`<li>
   <strong class="mono">${address(row.instance)}</strong>
   ${' '}<span class="soft">${row.instance.cluster} ${overrideText(row.override)}</span>
   ${result.isDone && html` <span class="good">${t('done')}</span>`}
-  ${result.notes?.map((note) => html`<div class="bad" role="alert">${note}</div>`)}
+  ${result.notes?.map((note) => html`<div class="bad" role="alert" ref=${reveal}>${note}</div>`)}
   <${Failure} error=${result.error} /></li>`;
 
 /**
@@ -104,7 +104,8 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
   return phase !== 'hidden' && html`<${Dialog} title=${t('{0}: {1}', action.title, service.name)}
       namespace=${service.namespace} onClose=${phase === 'running' ? () => setPhase('hidden') : onClose}>
     <p>${action.effect}</p>
-    <ul class="plain">${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
+    <ul class="plain targets" tabindex="0">
+      ${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
     ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
     <${Failure} error=${failure} />
     ${stopsTraffic && (shown.leavesNone

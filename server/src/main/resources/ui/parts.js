@@ -104,15 +104,21 @@ export function useNamespaces() {
   return { ids: [...new Set(ids)].sort(), isComplete: mayList ? !error : granted.length > 0 && !granted.includes('*'), reload };
 }
 
+/** A ref for a new message. A dialog scrolls to it, because its confirm button works from any scroll position. */
+export function reveal(element) {
+  queueMicrotask(() => element?.closest('dialog') && element.scrollIntoView({ block: 'nearest' }));
+}
+
 export function Failure({ error }) {
-  return error ? html`<div class="notice error" role="alert">${fromServer(error.message, error.coded)}</div>` : null;
+  return error ? html`<div class="notice error" role="alert" ref=${reveal}>${fromServer(error.message, error.coded)}</div>` : null;
 }
 
 /**
  * A button whose action may fail; the error is shown beside it. With a question, it asks that first. The question and
- * the action stay those of the click, also if the page changes behind the dialog.
+ * the action stay those of the click, also if the page changes behind the dialog. `confirms` makes it the confirm
+ * button of the dialog around it.
  */
-export function Action({ run, question, namespace, main, disabled, label, children }) {
+export function Action({ run, question, namespace, main, confirms, disabled, label, children }) {
   const [{ asked, isRunning, error }, setState] = useState({});
   const act = async (action) => {
     setState({ isRunning: true });
@@ -125,14 +131,18 @@ export function Action({ run, question, namespace, main, disabled, label, childr
   };
   const onClick = () => (question ? setState({ asked: { run, question, namespace, label, children } }) : act(run));
   // A disabled button would lose the keyboard focus while its action runs.
-  return html`<button type="button" class=${main ? 'main' : ''} aria-label=${label} disabled=${disabled}
-      aria-disabled=${isRunning} onClick=${isRunning ? null : onClick}>${children}</button>
+  return html`<button type="button" class=${`${main ? 'main' : ''} ${confirms ? 'confirm' : ''}`} aria-label=${label}
+      disabled=${disabled} aria-disabled=${isRunning} onClick=${isRunning ? null : onClick}>${children}</button>
     ${asked && html`<${Dialog} title=${asked.label ?? asked.children} namespace=${asked.namespace} onClose=${() => setState({})}>
-      <p>${asked.question}</p><button type="button" class="main" onClick=${() => act(asked.run)}>${asked.children}</button><//>`}
-    ${error && html` <span class="bad" role="alert">${fromServer(error.message, error.coded)}</span>`}`;
+      <p>${asked.question}</p><button type="button" class="main confirm" onClick=${() => act(asked.run)}>${asked.children}</button><//>`}
+    ${error && html` <span class="bad" role="alert" ref=${reveal}>${fromServer(error.message, error.coded)}</span>`}`;
 }
 
-/** A dialog over the page that names its namespace, as Scope does. Escape and the button close it. */
+/**
+ * A dialog over the page that names its namespace, as Scope does. Escape and the button close it. Only the content
+ * scrolls, and its one button of the class `confirm` is shown in the footer. Close comes first in the document, so that
+ * the focus never starts on that button.
+ */
 export function Dialog({ title, namespace = selectedNamespace(), wide, onClose, children }) {
   const element = useRef();
   useEffect(() => {
@@ -146,26 +156,27 @@ export function Dialog({ title, namespace = selectedNamespace(), wide, onClose, 
     });
   }, []);
   return html`<dialog ref=${element} class=${wide ? 'wide' : ''} onClose=${onClose} aria-label=${title}>
-    <div class="head"><h2>${title}</h2><${Scope} namespace=${namespace} />
-      <button type="button" onClick=${() => element.current.close()}>${t('Close')}</button></div>
-    ${children}
+    <div class="head"><h2>${title}</h2><${Scope} namespace=${namespace} /></div>
+    <div class="foot"><button type="button" onClick=${() => element.current.close()}>${t('Close')}</button></div>
+    <div class="content" tabindex="0">${children}</div>
   </dialog>`;
 }
 
-/** A form that calls a function with its fields and shows its error. */
-export function Form({ submit, button, children }) {
-  const [error, setError] = useState(null);
+/** A form that calls a function with its fields and shows its error. A secondary one only prepares another action. */
+export function Form({ submit, button, secondary, children }) {
+  const [{ error, attempt }, setState] = useState({});
   const onSubmit = async (event) => {
     event.preventDefault();
     const form = event.target;
     try {
       await submit(Object.fromEntries(new FormData(form)));
-      setError(null);
+      setState({});
     } catch (failure) {
-      setError(failure);
+      setState({ error: failure, attempt: event.timeStamp });
     }
   };
-  return html`<form onSubmit=${onSubmit}>${children}<button class="main">${button}</button><${Failure} error=${error} /></form>`;
+  return html`<form onSubmit=${onSubmit}>${children}<button class=${secondary ? '' : 'main confirm'}>${button}</button>
+    <${Failure} key=${attempt} error=${error} /></form>`;
 }
 
 /** Appears while the server takes longer than a second to answer. */

@@ -38,13 +38,15 @@ export const RolloutFields = () => html`
   <p class="soft">${t('Each step gives the change to a share of the listeners of each application, which must stay healthy for the given time. If they fail, the change is rolled back.')}</p>
   <div class="row">
     <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
-    <label class="wide">${t('Excluded clients')}<input name="excluded" placeholder="ID, app:NAME, user:NAME" /></label>
     <label>${t('Deadline of each step, in minutes')}<input name="deadline" type="number" min="0.01" step="any" /></label></div>
   <label class="inline"><input type="checkbox" name="requireStart" defaultChecked />
     ${t('If a value needs a restart, wait until a client has started with it')}</label>
-  <label>${t('Roll back if this PromQL query returns a result')}
-    <textarea name="failIf" class="mono" rows="3" maxlength="2000" spellcheck=${false}></textarea></label>
-  <div class="row"><button type="button" onClick=${insertExample}>${t('Use the example for Spring Boot')}</button></div>`;
+  <details><summary>${t('Exclusions and PromQL')}</summary><div class="config-stack">
+    <label>${t('Excluded clients')}<input name="excluded" placeholder="ID, app:NAME, user:NAME" /></label>
+    <label>${t('Roll back if this PromQL query returns a result')}
+      <textarea name="failIf" class="mono" rows="3" maxlength="2000" spellcheck=${false}></textarea></label>
+    <div class="row"><button type="button" onClick=${insertExample}>${t('Use the example for Spring Boot')}</button></div>
+  </div></details>`;
 
 /** @param {object} publish @param {Record<string, string>} fields */
 export async function startRollout(publish, { steps, excluded, failIf, deadline, requireStart }) {

@@ -51,7 +51,7 @@ function DeleteNamespace({ id, remove, onClose }) {
         [t('Configuration'), (row) => row.config],
         [t('Server'), (row) => row.server ?? t('this server')],
       ]} />`}
-    ${(data || error) && html`<${Action} main=${isUnused} run=${() => remove().then(onClose)}>${isUnused ? t('Delete') : t('Delete anyway')}<//>`}
+    ${(data || error) && html`<${Action} confirms main=${isUnused} run=${() => remove().then(onClose)}>${isUnused ? t('Delete') : t('Delete anyway')}<//>`}
   <//>`;
 }
 
