@@ -20,6 +20,7 @@ export const chinese = {
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',
   'A rollout is running in the target. End it before you copy.': '目标正在进行金丝雀发布，请先结束再复制。',
+  'A rollout is running. Publishing all at once ends it.': '金丝雀发布正在进行，全量发布会将其结束。',
   'A secret cannot be decrypted': '密文无法解密',
   'A server has just started. Some subscribers may not have reconnected yet.':
     '有服务器刚刚启动，部分订阅者可能尚未重新连接。',

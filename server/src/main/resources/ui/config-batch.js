@@ -105,7 +105,7 @@ export function Batch({ tasks, button, done }) {
     ${phase === 'planning' && html`<p class="soft" role="status">${t('Waiting for the server')}</p>`}
     ${phase === 'planned' && changes > 0 && html`<div class="row">
       <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>
-      <${Action} confirms main run=${runAll}>${button(changes)}<//></div>`}
+      <${Action} confirms main=${!plans.some((each) => each.endsRollout)} run=${runAll}>${button(changes)}<//></div>`}
     ${['running', 'ended'].includes(phase) && html`<${Outcome}><span class=${failed ? 'bad' : ''}>${phase === 'running'
       ? t('{0} remaining. If you leave this page, they are skipped.', changes)
       : t('Done: {0}. Failed: {1}.', plans.filter((each) => each.isDone).length, failed)}</span><//>`}`;

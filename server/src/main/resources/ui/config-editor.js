@@ -117,8 +117,11 @@ export function Editor({ config, onPublished }) {
         <${Action} run=${run}>${t('Check')}<//>
         <button type="button" aria-expanded=${isComparing} onClick=${() => setComparing(!isComparing)}>
           ${t('Changes')}</button>
-        <button type="button" class="main" disabled=${isReadOnly || hasConflict || Boolean(marker)}
+        <button type="button" class=${config.canary ? '' : 'main'}
+          disabled=${isReadOnly || hasConflict || Boolean(marker)}
           onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div>`}</div>
+    ${config.canary && !isReadOnly
+      && html`<p class="warn">${t('A rollout is running. Publishing all at once ends it.')}</p>`}
     <div class="side-by-side">
       <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()} readOnly=${isReadOnly}
         controls=${controls}

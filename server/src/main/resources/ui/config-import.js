@@ -74,7 +74,8 @@ function Preview({ request, result, onDone }) {
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
     ${result.refused
       ? html`<p class="bad" role="status" ref=${reveal}>${t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')}</p>`
-      : html`<${Action} confirms main=${!force} run=${publish}>${force ? t('Publish anyway') : t('Import')}<//>`}`;
+      : html`<${Action} confirms main=${!force && !configs.some((each) => each.endsRollout)} run=${publish}>
+        ${force ? t('Publish anyway') : t('Import')}<//>`}`;
 }
 
 /** @param {{onClose: () => void, onDone: (note: string) => void}} props */

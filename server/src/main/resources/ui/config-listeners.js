@@ -110,8 +110,6 @@ export function Recipients({ config, mode, gray, rule }) {
     ${data?.inheritingNamespaces && html`<div class="notice">
       ${t('It also reaches the inheriting namespaces {0}. The list below omits their listeners.',
         data.inheritingNamespaces.join(', '))}</div>`}
-    ${config.canary && ['all', 'delete'].includes(mode)
-      && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
     ${data && !error && html`<p role="status" class=${rule && !reached.length ? 'bad' : ''}>${mode === 'canary'
         ? t('Step by step, it reaches {0} of {1} {1|listener|listeners}.', ...numbers)
         : t('It reaches {0} of {1} {1|listener|listeners}.', ...numbers)}

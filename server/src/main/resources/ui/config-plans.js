@@ -17,6 +17,7 @@ import { t } from './text.js';
  * @typedef {object} Plan
  * @property {ConfigKey} key what changes
  * @property {string} [effect]
+ * @property {boolean} [endsRollout]
  * @property {(string | false | undefined)[]} [warnings]
  * @property {{before: string, after: string}} [contents]
  * @property {import('./drafts.js').Draft} [draft] the copy as a draft of the target; absent if the user cannot edit that
@@ -66,6 +67,7 @@ export async function planDeletion({ key, revision }) {
   return {
     key,
     audience,
+    endsRollout: releases.hasRollout,
     warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray versions end.'),
       releases.overriddenNamespace && t('Listeners switch to the content of {0}.', releases.overriddenNamespace)],
     async run(message) {

@@ -87,7 +87,7 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
   const maySkip = isInvalid || checked?.error?.code === 'resource_exhausted';
   return html`<${Review} config=${config} title=${t('Publish {0}', key.dataId)} base=${base} after=${draft.content}
       button=${modes[mode].button} disabled=${!checked || !warnings || (isInvalid && !force)} submit=${submit}
-      onClose=${onClose}>
+      keepsStable=${mode !== 'all'} onClose=${onClose}>
     <${Warnings} ...${warnings} />
     ${draft.type && draft.type !== chosenType(base) && html`<p>${t('The type becomes {0}.', draft.type)}</p>`}
     ${checked && !checked.error && html`<${Verdict} check=${checked.check} />`}

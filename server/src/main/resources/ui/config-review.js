@@ -15,12 +15,15 @@ import { t } from './text.js';
 
 /**
  * `after` is undefined while it loads, and null if it cannot be shown. `submit` gets the fields of the form.
- * `outdated` says why the change no longer applies, although the base is the same.
+ * `outdated` says why the change no longer applies, although the base is the same. `keepsStable` marks a change
+ * that leaves the stable version alone; any other ends a running rollout.
  * @param {{ config: ConfigState, title: string, base: Version, after?: string | null, button: string,
  *   disabled?: boolean, submit: (fields: Record<string, string>) => Promise<void>, onClose: () => void,
- *   outdated?: string | false, children: unknown }} props
+ *   outdated?: string | false, keepsStable?: boolean, children: unknown }} props
  */
-export function Review({ config, title, base, after, button, disabled, outdated, submit, onClose, children }) {
+export function Review({
+  config, title, base, after, button, disabled, outdated, keepsStable, submit, onClose, children,
+}) {
   const [{ isRunning, error }, setState] = useState({});
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
   const onSubmit = async (event) => {
@@ -35,16 +38,19 @@ export function Review({ config, title, base, after, button, disabled, outdated,
     }
     config.reload();
   };
+  const endsRollout = config.canary && !keepsStable;
   const isStale = !isRunning && (Boolean(outdated) || base.revision !== config.stable.revision);
   return html`<${Dialog} wide title=${title} namespace=${config.key.namespace} onClose=${onClose}>
     <form class="config-stack" onSubmit=${onSubmit}>
+      ${endsRollout && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
       ${typeof after === 'string' && html`<${Difference} before=${base.content} after=${after} />`}
       <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
       ${children}
       <${Failure} error=${error?.message !== outdated && error} />
       ${isStale && html`<div class="notice" role="alert" ref=${reveal}>
         ${outdated || t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
-      <button class="main confirm" disabled=${disabled || isStale || after === undefined}>${button}</button>
+      <button class=${endsRollout ? 'confirm' : 'main confirm'}
+        disabled=${disabled || isStale || after === undefined}>${button}</button>
     </form><//>`;
 }
 

@@ -109,7 +109,7 @@ export function Rollout({ config, data, reload }) {
     <p role="status" class=${tone}>${!isRunning && outcome}</p>
     ${!isRunning && html`<${OutdatedClients} configKey=${config.key} />`}
     ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
-    ${data.requireStart && html`<p>${t('Startup test: on, for values that need a restart.')}</p>`}
+    ${isRunning && data.requireStart && html`<p>${t('Startup test: on, for values that need a restart.')}</p>`}
     ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
     <${Clients} rollout=${data} change=${change} />
   </section>`;
