@@ -51,6 +51,7 @@ await page.getByRole('link', { name: 'orders', exact: true }).click();
 await see('stable revision');
 await page.getByRole('row').filter({ hasText: '127.0.0.12:8080' }).getByText('rejected:').waitFor();
 assert.deepEqual(await page.locator('.used-config h2 a').allTextContents(), ['orders.yaml', 'shop.yaml']);
+await page.getByRole('row').filter({ hasText: '127.0.0.12:8080' }).getByText(/^\d+ \(not applied\)$/).waitFor();
 await look('configs');
 
 await page.getByRole('tab', { name: 'Recent changes' }).click();

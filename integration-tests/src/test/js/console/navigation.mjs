@@ -44,6 +44,8 @@ for (const [path, title, section] of [
 ]) {
   await open(path);
   await heading(title);
+  assert.deepEqual(await page.locator('.breadcrumb [aria-current]').allTextContents(),
+    /^(service|client)\//.test(path) ? [title] : []);
   assert.equal(await menu.locator('[aria-current]').textContent(), section, path);
 }
 assert.equal(await menu.getByRole('link').count(), 6);
@@ -67,6 +69,8 @@ await selectNamespace('public');
 assert.equal(hash(), '#/services?namespace=public');
 await page.goBack();
 await heading('billing');
+assert.equal(await link('Dependencies').count(), 0, 'only the tab has this name');
+await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: 'Services' }).click();
 await link('Clients').click();
 await page.reload();
 await see('These clients register or subscribe to services in test.');

@@ -125,6 +125,13 @@ function Tools({ onLogout }) {
   </div>`;
 }
 
+const SectionPages = ({ pages, current }) => html`<nav class="pages" aria-label=${t('Pages of this section')}>
+  ${pages.map(([path, text]) => html`<a href=${href(path)} aria-current=${path === current ? 'page' : null}>${text}</a>`)}</nav>`;
+
+/** On a page about one thing, the pages of the section would look like its tabs. */
+const Breadcrumb = ({ list, title, name }) => html`<nav class="breadcrumb" aria-label=${t('Breadcrumb')}>
+  <a href=${href(list)}>${title}</a><span aria-current="page">${name}</span></nav>`;
+
 function App() {
   const route = useRoute();
   const [state, setState] = useState('starting');
@@ -186,8 +193,9 @@ function App() {
       ${access.demo && html`<${Badge} kind="warn">${t('Demo: sample data')}<//>`}
       <${Tools} onLogout=${leave} />
     </header>
-    ${section?.pages.length > 1 && html`<nav class="pages" aria-label=${t('Pages of this section')}>
-      ${section.pages.map(([path, text]) => html`<a href=${href(path)} aria-current=${path === current ? 'page' : null}>${text}</a>`)}</nav>`}
+    ${section?.pages.length > 1 && (details.has(name)
+      ? html`<${Breadcrumb} list=${current} title=${title} name=${rest.at(-1)} />`
+      : html`<${SectionPages} pages=${section.pages} current=${current} />`)}
     <main id="content" tabindex="-1">
       ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows the last known data and reconnects automatically.')}</div>`}
       ${isStale && html`<div class="notice" role="status">${t('This member has no quorum or is behind its leader. The page may be stale.')}</div>`}

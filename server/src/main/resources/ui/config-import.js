@@ -31,7 +31,7 @@ const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(ef
 
 /** @type {import('./table.js').Column<{config: Imported}>[]} */
 const columns = [
-  [t('Configuration'), ({ config }) => config.key.dataId],
+  [t('Name (data ID)'), ({ config }) => config.key.dataId],
   [t('Group'), ({ config }) => config.key.group],
   [t('Effect'), ({ config }) => html`${config.effect ? effects[config.effect] : t('left out')}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],

@@ -11,7 +11,7 @@ import { nameOf, nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
-import { count, t } from './text.js';
+import { count, number, t } from './text.js';
 
 /** @import { ConfigState, GrayRule } from './config-versions.js' */
 /**
@@ -45,6 +45,12 @@ function stateOf({ state, error, current, restartProperties = [] }) {
 const overriddenOf = ({ overriddenProperties = {} }) => Object.entries(overriddenProperties)
   .map(([property, source]) => html`<div class="warn">${t('{0} is overridden by {1}', property, source)}</div>`);
 
+/** The server does not know which revision a listener uses after a rejection. @param {Listener} listener */
+function revisionOf({ revision, error }) {
+  if (!revision) return '';
+  return error ? t('{0} (not applied)', count(revision)) : count(revision);
+}
+
 /** The version that a listener should have. @param {Listener} listener */
 function versionOf({ gray }) {
   if (!gray) return t('Stable version');
@@ -55,7 +61,7 @@ function versionOf({ gray }) {
 export const listenerColumns = [
   [t('Application'), (row) => nameOf(row).app],
   [t('Address'), (row) => html`<span class="mono">${nameOf(row).address}</span>`],
-  [t('Current revision'), (row) => (row.revision ? count(row.revision) : ''), 'number'],
+  [t('Received revision'), revisionOf, 'number', (row) => number(row.revision)],
   [t('Version'), versionOf],
   [t('State'), (row) => html`${stateOf(row)}${overriddenOf(row)}`],
 ];

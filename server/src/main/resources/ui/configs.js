@@ -31,7 +31,7 @@ function NewConfig({ onClose }) {
   };
   return html`<${Dialog} title=${t('New configuration')} onClose=${onClose}>
     <${Form} submit=${submit} button=${t('Continue')}>
-      <label>${t('Name')}<input name="dataId" placeholder="orders.yaml" required /></label>
+      <label>${t('Name (data ID)')}<input name="dataId" placeholder="orders.yaml" required /></label>
       <label>${t('Group')}<input name="group" defaultValue="DEFAULT_GROUP" required /></label>
       <${SelectedNamespace} />
     <//><//>`;
@@ -80,7 +80,7 @@ function useRejections() {
 }
 
 const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
-  [t('Configuration'), ({ key, config, rejections }) => html`<a href=${key}>${config.key.dataId}</a>
+  [t('Name (data ID)'), ({ key, config, rejections }) => html`<a href=${key}>${config.key.dataId}</a>
     ${rejections && html` <${Badge} kind="bad">${t('rejected by {0}', count(rejections))}<//>`}
     <span class="meta">${deleted ? config.message : config.description}</span>`],
   text && !namesOnly && [t('Matching line'), ({ line = '', lineNumber }) => lineNumber

@@ -140,7 +140,7 @@ function drainRow({ selector, instances, parts = [], details }) {
 const rolloutRows = ({ rollouts = [] } = {}) => rollouts
   .filter(({ key }) => !namespace() || key.namespace === namespace())
   .map(({ key, percent, reached, programs, paused }) => configRow(key, joined(paused && t('paused'),
-    t('at {0} %, {1} of {2} {2|listener|listeners}', number(percent), count(reached), count(programs)))));
+    t('step {0} %, {1} of {2} {2|listener|listeners}', number(percent), count(reached), count(programs)))));
 
 /**
  * The groups that have rows, the worst first. Those without a kind are no problems.

@@ -122,7 +122,7 @@ export function RunningRollouts({ namespace }) {
     .map((each) => ({ ...each, id: each.key, key: configHref(each.key) }));
   return rows.length > 0 && html`<section class="card"><h2>${t('Running rollouts')}</h2>
     <${Table} caption=${t('Running rollouts')} rows=${rows} columns=${[
-      [t('Configuration'), (row) => html`<a href=${row.key}>${row.id.dataId}</a>`],
+      [t('Name (data ID)'), (row) => html`<a href=${row.key}>${row.id.dataId}</a>`],
       [t('Namespace'), (row) => row.id.namespace],
       [t('State'), (row) => `${progress(row)} ${reasonOf(row)}`],
     ]} /></section>`;
