@@ -203,6 +203,9 @@ document.addEventListener('visibilitychange', () => {
   connect();
 });
 
+/** The most rows that one call returns. Such a call is costly, too. */
+export const MAX_PAGE_SIZE = 1000;
+
 /** Calls whose cost grows with the registry. A page rests after each, for a multiple of the time that it took. */
 const COSTLY = ['Config/ListListeners', 'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient'];
 const BUSY_MS = 100;
@@ -258,7 +261,7 @@ export function useCall(method, request = {}, when = 'change', how = call) {
       if (restMs > 0) timer = setTimeout(loadAfterRest, restMs);
       else load();
     };
-    const repeat = COSTLY.includes(method) ? loadAfterRest : load;
+    const repeat = COSTLY.includes(method) || request.pageSize === MAX_PAGE_SIZE ? loadAfterRest : load;
     load();
     const stop = onEvent((event) => {
       if (when === 'never' || (when === 'once' && (data || isRunning))) return;

@@ -4,7 +4,7 @@
 // The page that searches the audit logs of all servers.
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { Failure, Pages, Scope, Table, useFilter } from './parts.js';
+import { Failure, Scope, Table, useFilter } from './parts.js';
 import { detailText, diffHref, targetText, userName } from './stored-text.js';
 import { auditName, clock, fromServer, t } from './text.js';
 
@@ -41,7 +41,7 @@ const columns = () => [
 
 /** @returns {unknown} the page */
 export function Audit() {
-  const filter = useFilter();
+  const filter = useFilter(PAGE);
   // A search may read all files of all servers, so it does not repeat by itself.
   const { data, error, reload } = useCall('Operator/ListAuditEvents', {
     allServers: true,
@@ -50,7 +50,7 @@ export function Audit() {
     kind: filter.get('kind') || undefined,
     sinceMs: epochMs(filter.get('since')),
     untilMs: epochMs(filter.get('until')),
-    pageSize: PAGE,
+    pageSize: filter.pageSize,
     pageToken: filter.after,
   }, 'never');
   /** @type {AuditEvent[]} */
@@ -75,8 +75,7 @@ export function Audit() {
       </div>
       <${Failure} error=${error ?? incomplete(data)} />
       ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${empty}
-        filter=${false} paged=${Boolean(filter.after || data.nextPageToken)}
+        filter=${false} ...${filter.paging(data.nextPageToken)}
         rows=${events.map((event) => ({ ...event, key: event.id }))} />`}
-      <${Pages} ...${filter.pages(data?.nextPageToken)} />
     </section>`;
 }

@@ -371,6 +371,7 @@ export const chinese = {
   'New role': '新建角色',
   'New user': '新建用户',
   'Next page': '下一页',
+  'Next part': '下一部分',
   'This configuration has no listeners.': '此配置目前没有监听者。',
   'No changes are known.': '没有已知的变更。',
   'No client subscribes or listens in this namespace.': '没有客户端在此命名空间中订阅或监听。',
@@ -410,7 +411,6 @@ export const chinese = {
   'Only names': '仅 Data ID',
   'Only operators of this configuration can see its listeners.': '只有此配置的运维人员可以查看监听者。',
   'Only the {0} greatest losses are shown.': '仅显示损失最大的 {0} 个服务。',
-  'Only this page is sorted and filtered.': '排序和筛选仅作用于本页。',
   'Only with problems': '仅显示有问题的',
   'Open as a draft in {0}': '在 {0} 中作为草稿打开',
   'Open it in {0}': '在 {0} 中打开',
@@ -441,6 +441,7 @@ export const chinese = {
   'Prepare DNS cut-over': '准备 DNS 切换',
   'Preview': '预览',
   'Previous page': '上一页',
+  'Previous part': '上一部分',
   'Problem': '问题',
   'Promote a change to another namespace': '将修改同步到其他命名空间',
   'Protection threshold': '保护阈值',
@@ -527,7 +528,6 @@ export const chinese = {
   'Settings': '设置',
   'Show': '显示',
   'Show all matching services': '显示所有匹配的服务',
-  'Show all {0}': '显示全部 {0} 项',
   'Show fewer': '收起',
   'Show in all namespaces': '在所有命名空间中查看',
   'Show more': '显示更多',
@@ -546,6 +546,8 @@ export const chinese = {
   'Someone else has changed the override: {0}. Close the dialog and check it.':
     '其他人已修改覆盖值：{0}。请关闭对话框并检查。',
   'Someone else has changed this from "{0}" to "{1}".': '其他人已将此项从“{0}”改为“{1}”。',
+  'Sorting and filtering cover only the {1} {1|row|rows} in part {0} of this list.':
+    '排序和筛选仅作用于此列表第 {0} 部分的 {1} 行。',
   'Source namespace of a dump': '转储中的源命名空间',
   'Stable version': '正式版本',
   'Start from a service': '从一个服务开始',
@@ -690,6 +692,8 @@ export const chinese = {
   'This is a dry run. Nothing has changed yet.': '这是试运行，尚未做任何更改。',
   'This is your draft. It is not the stable version yet.': '这是你的草稿，尚未成为正式版本。',
   'This leaves no healthy instance.': '此操作后将没有健康实例。',
+  'This list has reached the limit of the server. Sorting and filtering cover only its {0} {0|row|rows}.':
+    '此列表已达到服务器的上限，排序和筛选仅作用于已列出的 {0} 行。',
   'This member has no quorum or is behind its leader. The page may be stale.': '此成员没有法定多数或落后于领导者。页面内容可能已过时。',
   'This overrides the configuration of {0}. Changes there do not apply here.':
     '此配置覆盖了 {0} 的配置，那里的变更不会在此生效。',

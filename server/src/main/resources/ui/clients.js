@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
-import { address, Badge, Failure, Pages, Scope, ServiceLink, Table, useFilter } from './parts.js';
+import { address, Badge, Failure, Scope, ServiceLink, Table, useFilter } from './parts.js';
 import { href, namespace } from './route.js';
 import { clock, count, duration, t } from './text.js';
 
@@ -11,13 +11,13 @@ const PAGE = 100;
 const clientAddress = (client) => (client.reportedIp ? t('{0} via {1}', client.reportedIp, client.address) : client.address);
 
 export function Clients() {
-  const filter = useFilter();
-  const { data, error } = useCall('Operator/ListClients', { namespace: namespace() || undefined, pageSize: PAGE, pageToken: filter.after, allServers: true }, 'tick');
+  const filter = useFilter(PAGE);
+  const { data, error } = useCall('Operator/ListClients', { namespace: namespace() || undefined, pageSize: filter.pageSize, pageToken: filter.after, allServers: true }, 'tick');
   const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error ?? incomplete(data)} />
     ${data && namespace()
       && html`<p class="soft">${t('These clients register or subscribe to services in {0}. Their counts cover all namespaces.', namespace())}</p>`}
-    ${data && html`<${Table} caption=${t('Clients')} paged=${Boolean(filter.after || data.nextPageToken)} rows=${rows} empty=${t('There is no client.')} columns=${[
+    ${data && html`<${Table} caption=${t('Clients')} ...${filter.paging(data.nextPageToken)} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${href(`client/${encodeURIComponent(row.clientId)}`)}>${row.clientId}</a>`],
       [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
@@ -27,8 +27,7 @@ export function Clients() {
       [t('Instances'), (row) => count(row.registrations), 'number'],
       [t('Subscriptions'), (row) => count(row.subscriptions), 'number'],
       [t('Last message'), (row) => (row.disconnectedForMs ? html`<span class="bad">${t('connection lost {0} ago', duration(row.disconnectedForMs))}</span>` : t('{0} ago', duration(row.idleMs))), '', (row) => row.disconnectedForMs ?? row.idleMs ?? 0],
-    ]} />`}
-    <${Pages} ...${filter.pages(data?.nextPageToken)} /></section>`;
+    ]} />`}</section>`;
 }
 
 export function Client({ path }) {

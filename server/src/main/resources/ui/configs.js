@@ -11,7 +11,7 @@ import { Import } from './config-import.js';
 import { mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { planDeletion } from './config-plans.js';
 import { WriteWarnings } from './config-warnings.js';
-import { Action, Badge, Dialog, Failure, Form, Pages, Table, useFilter } from './parts.js';
+import { Action, Badge, Dialog, Failure, Form, Table, useFilter } from './parts.js';
 import { silence, usePoll } from './poll.js';
 import { RunningRollouts } from './rollout.js';
 import { configHref, namespace } from './route.js';
@@ -95,7 +95,7 @@ const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
 ].filter(Boolean);
 
 /** One page. A search reads many contents, so it is repeated only when `refresh` changes. */
-function List({ query, pages, refresh, openDialog, onDone }) {
+function List({ query, paging, refresh, openDialog, onDone }) {
   const { scope, text, deleted } = query;
   const { data, error, reload } = useCall(...(text
     ? ['Config/Search', query, 'never']
@@ -122,12 +122,12 @@ function List({ query, pages, refresh, openDialog, onDone }) {
   return html`<${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, onDone)}
       empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
-      filter=${false} paged=${isPaged} selection=${deleted ? undefined : toolbar} />`}
+      filter=${false} ...${paging(next)} selection=${deleted ? undefined : toolbar} />`}
     ${gap && html`<p class="soft">${t('Rejections may be missing.')} ${gap.message}</p>`}
     ${data?.skippedContents && html`<p class="soft">
       ${t('Encrypted or expired contents that were not searched: {0}', count(data.skippedContents))}</p>`}
-    ${text && next && html`<p role="status">${t('The search continues on the next page.')}</p>`}
-    ${isPaged && html`<${Pages} ...${pages(next)} />`}`;
+    ${text && next && scope.pageSize === PAGE
+      && html`<p role="status">${t('The search continues on the next page.')}</p>`}`;
 }
 
 function Filters({ filter, onSearch }) {
@@ -157,12 +157,12 @@ function Filters({ filter, onSearch }) {
 }
 
 export function Configs() {
-  const filter = useFilter();
+  const filter = useFilter(PAGE);
   const [dialog, setDialog] = useState(null);
   const [lastAction, setLastAction] = useState({});
   const names = { group: filter.get('group'), dataIdPrefix: filter.get('name') };
   const query = {
-    scope: { namespace: namespace(), ...names, pageSize: PAGE, pageToken: filter.after },
+    scope: { namespace: namespace(), ...names, pageSize: filter.pageSize, pageToken: filter.after },
     text: filter.get('search'),
     namesOnly: filter.get('namesOnly') !== '',
     deleted: filter.get('deleted') !== '',
@@ -182,7 +182,7 @@ export function Configs() {
     <${RunningRollouts} namespace=${namespace()} />
     <section class="card">
       <${Filters} filter=${filter} onSearch=${onDone} />
-      <${List} query=${query} pages=${filter.pages} refresh=${lastAction} openDialog=${setDialog} onDone=${onDone} />
+      <${List} query=${query} paging=${filter.paging} refresh=${lastAction} openDialog=${setDialog} onDone=${onDone} />
     </section>
     ${dialog && html`<${dialog.Content} ...${dialog} onClose=${() => onDone()} onDone=${onDone} />`}`;
 }

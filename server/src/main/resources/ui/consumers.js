@@ -69,7 +69,7 @@ export function Consumers({ service }) {
     ${data?.subscribers && html`<p class=${data.behind ? 'bad' : 'soft'}>
       ${t('{0} of {1} {1|subscriber has|subscribers have} the current list.', current, count(data.subscribers))}</p>`}
     ${data && html`<${Table} caption=${t('Consumers')} rows=${rows} empty=${failure ? '' : t('No subscribers.')}
-      columns=${columns} />`}
+      truncated=${data.subscribers > data.progress?.length} columns=${columns} />`}
     ${polled(callers.data) && html`<p class="soft">${polled(callers.data)}</p>`}</section>`;
 }
 

@@ -28,7 +28,7 @@ export function Effect({ effect }) {
     row.ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', row.ignoringEmptyList.join(', ')),
   ].filter(Boolean).join('; ');
   const callers = (row) => [...(row.callers ?? []), row.polled && t('(and clients that poll)'), row.callersProblem && t('(there may be others)')];
-  return html`<${Table} caption=${t('Effect')} rows=${rows} empty="" columns=${[
+  return html`<${Table} caption=${t('Effect')} rows=${rows} truncated=${effect.total > rows.length} empty="" columns=${[
     [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
     [t('Namespace'), (row) => row.service.namespace],
     [t('Group'), (row) => row.service.group],

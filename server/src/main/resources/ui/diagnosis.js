@@ -11,10 +11,10 @@ import { Success } from './success.js';
 import { count, duration, fromServer, language, number, t } from './text.js';
 
 const DAY_MS = 86_400_000;
-const FIRST_UNUSED = 50;
+const UNUSED_PAGE = 50;
 
 /** The lengths at which a server cuts its lists, before this page selects a namespace. */
-const LIMITS = { addresses: 1000, missing: 100, unused: 5000 };
+const LIMITS = { addresses: 1000, missing: 100, unused: 5000, versions: 1000 };
 
 const isCut = (data, list) => data[list]?.length >= LIMITS[list];
 const cutNote = (data, list) => isCut(data, list) && html`<p class="warn">${t('The list may be incomplete: a server reports at most {0} for all namespaces.', count(LIMITS[list]))}</p>`;
@@ -67,7 +67,8 @@ function Addresses() {
   };
   return html`<${Answer} title=${t('Addresses that may be wrong')} state=${state}>
     ${corrected && html`<${Success} key=${corrected}>${t('The rule for {0} is saved.', corrected)}<//>`}
-    ${state.data && html`${cutNote(state.data, 'addresses')}<${Table} caption=${t('Addresses that may be wrong')} rows=${rows} empty=${none(state.data, 'addresses')} columns=${[
+    ${state.data && html`${cutNote(state.data, 'addresses')}<${Table} caption=${t('Addresses that may be wrong')} rows=${rows}
+      truncated=${isCut(state.data, 'addresses')} empty=${none(state.data, 'addresses')} columns=${[
       [t('Service'), (row) => !row.sharedBy && html`<${ServiceLink} service=${row.service} />`],
       [t('Namespace'), (row) => (row.sharedBy ? t('all') : row.service.namespace)],
       [t('Instance'), (row) => !row.sharedBy && html`<span class="mono">${address(row.instance)}</span>`],
@@ -79,29 +80,28 @@ function Addresses() {
 
 function Unused() {
   const [days, setDays] = useState(30);
-  const [isExpanded, setExpanded] = useState(false);
   const state = useCall('Diagnosis/ListUnused', { unusedMs: Math.round(days * DAY_MS) }, 'never');
   const missing = (state.data?.missing ?? []).filter((each) => [each.service, ...each.callers ?? []].some(isSelected)).map((each, key) => ({ ...each, key }));
   const unused = (state.data?.unused ?? []).filter(isSelected).map((service, key) => ({ service, key }));
   const name = [[t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`], [t('Group'), (row) => row.service.group], [t('Namespace'), (row) => row.service.namespace]];
   return html`<${Answer} title=${t('Subscriptions to services that have never existed')} state=${state}>
-      ${state.data && html`${cutNote(state.data, 'missing')}<${Table} caption=${t('Subscriptions to services that have never existed')} rows=${missing} empty=${none(state.data, 'missing')} columns=${[...name,
+      ${state.data && html`${cutNote(state.data, 'missing')}<${Table} caption=${t('Subscriptions to services that have never existed')} rows=${missing}
+      truncated=${isCut(state.data, 'missing')} empty=${none(state.data, 'missing')} columns=${[...name,
         [t('Subscribers'), (row) => callerNames(row.callers)],
         [t('Similar service'), ({ similar }) => similar && html`<${ServiceLink} service=${similar} /> <span class="soft">${t('Group {0}, namespace {1}', similar.group, similar.namespace)}</span>`],
       ]} />`}<//>
     <section class="card"><h2>${t('Unused services')}</h2>
       <div class="row"><label>${t('Days')}<input type="number" min="0.001" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
         ${state.data && html`<span class="soft">${t('No subscriber and no query for {0}. Usage before the last server start is not known.', duration(state.data.unusedMs))}</span>`}</div>
-      ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${isExpanded ? unused : unused.slice(0, FIRST_UNUSED)}
-        paged=${!isExpanded && unused.length > FIRST_UNUSED} empty=${none(state.data, 'unused')} columns=${name} />`}
-      ${unused.length > FIRST_UNUSED && html`<label class="inline"><input type="checkbox" checked=${isExpanded} onChange=${() => setExpanded(!isExpanded)} />${t('Show all {0}', count(unused.length))}</label>`}</section>`;
+      ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${unused}
+        pageRows=${UNUSED_PAGE} truncated=${isCut(state.data, 'unused')} empty=${none(state.data, 'unused')} columns=${name} />`}</section>`;
 }
 
 function Versions() {
   const state = useCall('Diagnosis/ListClientVersions', {}, 'never');
   const rows = (state.data?.versions ?? []).map((each, key) => ({ ...each, key }));
   return html`<${Answer} title=${t('Client libraries')} isServerWide state=${state}>
-    ${state.data && html`<${Table} caption=${t('Client libraries')} rows=${rows} empty=${t('There is no client.')} columns=${[
+    ${state.data && html`<${Table} caption=${t('Client libraries')} rows=${rows} truncated=${isCut(state.data, 'versions')} empty=${t('There is no client.')} columns=${[
       [t('Library'), (row) => row.library ?? '-'],
       [t('Language'), (row) => row.language],
       [t('Clients'), (row) => count(row.clients), 'number'],

@@ -8,11 +8,14 @@ import { Action, Failure, Form, Scope, Table } from './parts.js';
 import { namespace as selectedNamespace } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
 
+/** The lengths at which the server cuts its lists. */
+const LIMITS = { findings: 1000, differences: 100, clients: 100 };
+
 const kinds = () => ({ KIND_PROBLEM: t('problem'), KIND_CONFLICT: t('conflict'), KIND_DIFFERENCE: t('difference'), KIND_NOTE: t('note') });
 
-function Findings({ caption, findings = [], empty }) {
+function Findings({ caption, findings = [], truncated, empty }) {
   return html`<section class="card"><h2>${caption}</h2>
-    <${Table} caption=${caption} rows=${findings.map((each, key) => ({ ...each, key }))} empty=${empty} columns=${[
+    <${Table} caption=${caption} rows=${findings.map((each, key) => ({ ...each, key }))} truncated=${truncated} empty=${empty} columns=${[
       [t('Kind'), (row) => html`<span class=${row.kind === 'KIND_PROBLEM' ? 'bad' : ''}>${kinds()[row.kind]}</span>`],
       [t('Target'), (row) => fromServer(row.subject, row.codedSubject)],
       [t('Reason'), (row) => fromServer(row.text, row.codedText)],
@@ -46,7 +49,8 @@ function Checked({ status: { source, check, readOnly }, act }) {
         column(t('Gray versions'), 'grayVersions'),
       ]} />
       <ul class="plain">${Object.entries(check.clients ?? {}).sort().map(([version, clients]) => html`<li>${version}: ${count(clients)}</li>`)}</ul></section>`}
-    <${Findings} caption=${t('Findings')} findings=${check.findings} empty=${t('The check found no differences.')} />
+    <${Findings} caption=${t('Findings')} findings=${check.findings} truncated=${check.findings?.length >= LIMITS.findings}
+      empty=${t('The check found no differences.')} />
     ${!has('KIND_PROBLEM') && html`<section class="card"><${Form} submit=${start} button=${readOnly ? t('Start read-only migration') : t('Start migration')}>
       ${has('KIND_CONFLICT') && html`<label>${t('In a conflict, keep')}<select name="conflicts" required><option value=""></option>
         <option value="CONFLICTS_THEIRS">${t('the value of the source registry')}</option><option value="CONFLICTS_OURS">${t('the value here')}</option><option value="CONFLICTS_NEWEST">${t('the newer value')}</option></select></label>`}
@@ -90,7 +94,8 @@ function Held() {
   if (!held?.changes?.length) return html`<${Failure} error=${error} />`;
   return html`<section class="card"><h2>${t('Held changes')} (${count(held.total)})</h2><${Failure} error=${error} />
     ${held.problem && html`<p class="bad">${fromServer(held.problem, held.codedProblem)}</p>`}
-    <${Table} caption=${t('Held changes')} rows=${held.changes.map((each) => ({ ...each, key: each.id }))} empty="" columns=${[
+    <${Table} caption=${t('Held changes')} rows=${held.changes.map((each) => ({ ...each, key: each.id }))}
+      truncated=${held.total > held.changes.length} empty="" columns=${[
       [t('Target'), (row) => `${fromServer(row.subject, row.codedSubject)}, ${fromServer(row.part, row.codedPart)}`],
       [t('Reason'), (row) => heldReasons()[row.reason]],
       [t('Decision'), (row) => html`<${Action} namespace=${null} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
@@ -126,7 +131,8 @@ function Clients({ status, act }) {
 function Remaining({ status }) {
   const caption = status.sending?.back ? t('Remaining clients here') : t('Remaining clients in the source registry');
   return html`<section class="card"><h2>${caption}</h2>
-    <${Table} caption=${caption} rows=${status.remainingClients.map((each, key) => ({ ...each, key }))} empty="" columns=${[
+    <${Table} caption=${caption} rows=${status.remainingClients.map((each, key) => ({ ...each, key }))}
+      truncated=${status.remainingClients.length >= LIMITS.clients} empty="" columns=${[
       [t('Client'), (row) => row.id],
       [t('Address'), (row) => row.address],
       [t('Version'), (row) => row.version],
@@ -156,7 +162,8 @@ function Running({ status, act }) {
     ]} /></section>
     ${status.differences?.length > 0 && html`<${Held} />`}
     <${status.readOnly ? ReadOnly : Clients} status=${status} act=${act} />
-    <${Findings} caption=${t('Differences')} findings=${[...status.differences ?? [], ...status.notes ?? []]} empty=${t('There are none.')} />
+    <${Findings} caption=${t('Differences')} findings=${[...status.differences ?? [], ...status.notes ?? []]}
+      truncated=${status.differences?.length >= LIMITS.differences} empty=${t('There are none.')} />
     ${!status.readOnly && status.remainingClients?.length > 0 && html`<${Remaining} status=${status} />`}`;
 }
 

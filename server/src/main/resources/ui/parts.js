@@ -3,7 +3,7 @@
 
 // What several pages use.
 import { html, useEffect, useRef, useState } from './preact.js';
-import { calls, onEvent, root, useCall } from './api.js';
+import { calls, MAX_PAGE_SIZE, onEvent, root, useCall } from './api.js';
 import { withoutBrackets } from './hosts.js';
 import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
 import { fromServer, t } from './text.js';
@@ -44,18 +44,13 @@ export function Scope({ namespace }) {
   return html`<span class="scope">${namespace && namespace !== '*' ? t('Namespace: {0}', namespace) : t('All namespaces')}</span>`;
 }
 
-/** The buttons that go through the pages of a list. Without a function, a button is disabled. */
-export function Pages({ number, previous, next }) {
-  if (!previous && !next) return null;
-  return html`<div class="row paging">
-    <button type="button" disabled=${!previous} onClick=${previous}>${t('Previous page')}</button>
-    <span class="soft">${t('Page {0}', number)}</span>
-    <button type="button" disabled=${!next} onClick=${next}>${t('Next page')}</button></div>`;
-}
-
-/** The filter of a list and where its pages begin. They are in the address, so that Back and a link bring them back. */
-export function useFilter() {
+/**
+ * The filter of a list and where its pages begin. They are in the address, so that Back and a link bring them back.
+ * The server cannot sort, so a table that is sorted or filtered gets as many rows as one call returns.
+ */
+export function useFilter(pageRows) {
   const [, show] = useState(0);
+  const [isArranged, setArranged] = useState(false);
   const query = parameters();
   const change = (edit) => {
     const next = parameters();
@@ -68,6 +63,11 @@ export function useFilter() {
     next.delete('after');
     all.forEach((each) => next.append('after', each));
   });
+  const onArranged = (next) => {
+    if (next === isArranged) return;
+    setArranged(next);
+    goTo([])();
+  };
   return {
     get: (name) => query.get(name) ?? '',
     set: (name) => ({ target }) => change((next) => {
@@ -77,7 +77,18 @@ export function useFilter() {
       else next.delete(name);
     }),
     after: starts[starts.length - 1] ?? '',
-    pages: (following) => ({ number: starts.length + 1, previous: starts.length ? goTo(starts.slice(0, -1)) : null, next: following ? goTo([...starts, following]) : null }),
+    pageSize: isArranged ? MAX_PAGE_SIZE : pageRows,
+    /** The properties of the Table. `following` is where the server's next page begins, if it has one. */
+    paging: (following) => ({
+      pageRows,
+      source: {
+        query: `${query}`,
+        number: starts.length + 1,
+        previous: starts.length ? goTo(starts.slice(0, -1)) : null,
+        next: following ? goTo([...starts, following]) : null,
+        onArranged,
+      },
+    }),
   };
 }
 

@@ -14,6 +14,9 @@ import { warningsOfStart } from './rollout-form.js';
 import { configHref } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
 
+/** The server lists no more. */
+const MAX_CHOSEN = 100;
+
 const failureKinds = {
   KIND_REJECTED: t('rejected the content'),
   KIND_CRASHED: t('crashed'),
@@ -74,7 +77,7 @@ function Clients({ rollout, change }) {
     ...(rollout.chosen ?? []).map((client) => ({ ...client, state: t('chosen'), isChosen: true })),
     ...(rollout.exclusions ?? []).map(({ client, user, app }) => ({ id: client, user, app, state: t('excluded') })),
   ].map((row) => ({ ...row, key: [row.id, row.user, row.app, row.state, row.detail].join() }));
-  return rows.length > 0 && html`<${Table} caption=${t('Canary rollout')} rows=${rows} columns=${[
+  return rows.length > 0 && html`<${Table} caption=${t('Canary rollout')} rows=${rows} truncated=${rollout.chosen?.length >= MAX_CHOSEN} columns=${[
     [t('Client'), (row) => html`${row.address ? nameText({ app: row.app, address: row.instance || row.address }) : row.app} <span class="meta mono">${row.id}</span>`],
     [t('User'), (row) => row.user],
     [t('Namespace'), (row) => row.namespace],
@@ -121,7 +124,7 @@ export function RunningRollouts({ namespace }) {
   const rows = (data?.rollouts ?? []).filter((each) => !namespace || each.key.namespace === namespace)
     .map((each) => ({ ...each, id: each.key, key: configHref(each.key) }));
   return rows.length > 0 && html`<section class="card"><h2>${t('Running rollouts')}</h2>
-    <${Table} caption=${t('Running rollouts')} rows=${rows} columns=${[
+    <${Table} caption=${t('Running rollouts')} rows=${rows} truncated=${data.more} columns=${[
       [t('Name (data ID)'), (row) => html`<a href=${row.key}>${row.id.dataId}</a>`],
       [t('Namespace'), (row) => row.id.namespace],
       [t('State'), (row) => `${progress(row)} ${reasonOf(row)}`],

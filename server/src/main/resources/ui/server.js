@@ -9,6 +9,9 @@ import { memberProblems } from './problem-groups.js';
 import { href, isSelected } from './route.js';
 import { bytes, count, duration, t } from './text.js';
 
+/** The server lists no more. */
+const MAX_PRINCIPALS = 100;
+
 export function HeldRemovals() {
   const { data, error, reload } = useCall('Operator/ListHeldRemovals', {}, 'tick');
   const decide = (service, decision) => async () => {
@@ -22,7 +25,7 @@ export function HeldRemovals() {
     <p class="soft">${t('If a service loses many instances at once, a network partition is more likely than a mass crash. The server then suspends some evictions for a while. If you know the cause, resolve them here.')}</p>
     <section class="card"><${Failure} error=${error ?? incomplete(data)} />
     ${isCut && html`<p class="notice">${t('The server lists only {0} of {1} affected services.', count(listed.length), count(data.total))}</p>`}
-    ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} empty=${!isCut && !error && !data.problem && t('No evictions are suspended.')} columns=${[
+    ${data && html`<${Table} caption=${t('Suspended evictions')} rows=${rows} truncated=${isCut} empty=${!isCut && !error && !data.problem && t('No evictions are suspended.')} columns=${[
       [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
       [t('Namespace'), (row) => row.service.namespace],
       [t('Group'), (row) => row.service.group],
@@ -43,7 +46,7 @@ function DeleteNamespace({ id, remove, onClose }) {
     <${Failure} error=${error ?? incomplete(data)} />
     ${isUnused && html`<p>${t('No client subscribes or listens in this namespace.')}</p>`}
     ${rows.length > 0 && html`<p>${t('Clients that use this namespace: {0}. They lose everything that it inherits.', count(rows.length + (data.omitted ?? 0)))}</p>
-      <${Table} caption=${t('Clients')} rows=${rows} empty="" columns=${[
+      <${Table} caption=${t('Clients')} rows=${rows} truncated=${data.omitted > 0} empty="" columns=${[
         [t('Application'), (row) => row.app],
         [t('Address'), (row) => row.host],
         [t('User'), (row) => row.user],
@@ -141,7 +144,8 @@ export function Settings() {
         <dt>${t('Names that clients listen to')}</dt><dd>${bytes(data.listeningBytes)} (max-held-bytes / 2: ${bytes(data.limits?.['max-held-bytes'] / 2)})</dd>
         <dt>${t('Unread responses')}</dt><dd>${bytes(data.unreadBytes)} (max-unread-bytes: ${bytes(data.limits?.['max-unread-bytes'])})</dd>
         <dt>${t('Incomplete messages')}</dt><dd>${bytes(data.partialMessageBytes)}</dd></dl></section>
-      ${principals.length > 0 && html`<section class="card"><h2>${t('Usage by user or token')}</h2><${Table} caption=${t('Usage by user or token')} rows=${principals} empty="" columns=${[
+      ${principals.length > 0 && html`<section class="card"><h2>${t('Usage by user or token')}</h2><${Table} caption=${t('Usage by user or token')} rows=${principals}
+        truncated=${principals.length >= MAX_PRINCIPALS} empty="" columns=${[
         [t('User or token'), (row) => row.name],
         [t('Clients'), (row) => count(row.clients), 'number'],
         [t('Instances'), (row) => count(row.instances), 'number'],

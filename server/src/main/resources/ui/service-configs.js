@@ -27,7 +27,8 @@ function UsedConfig({ used: { key, inheritedFrom, stableRevision, instances, lis
     t('{0} {0|instance|instances}', count(instances)));
   return html`<section class="card config-stack used-config">
     <h2><a href=${configHref(key)}>${key.dataId}</a> <small class="soft">${facts}</small></h2>
-    ${rows.length ? html`<${Table} caption=${`${key.group}/${key.dataId}`} rows=${rows} columns=${listenerColumns} />`
+    ${rows.length ? html`<${Table} caption=${`${key.group}/${key.dataId}`} rows=${rows} columns=${listenerColumns}
+      truncated=${instances > rows.length} />`
     : html`<p class="soft">${t('Only operators of this configuration can see its listeners.')}</p>`}
     ${rows.length > 0 && instances > rows.length && html`<p>${t('and {0} more', count(instances - rows.length))}</p>`}
   </section>`;

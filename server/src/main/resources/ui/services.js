@@ -3,7 +3,7 @@
 import { html } from './preact.js';
 import { useCall } from './api.js';
 import { disabledBadge, healthBadge, healthBar, healthyShare, useDisabled } from './health.js';
-import { address, Badge, Failure, Pages, ServiceLink, Table, useFilter } from './parts.js';
+import { address, Badge, Failure, ServiceLink, Table, useFilter } from './parts.js';
 import { namespace } from './route.js';
 import { count, number, t } from './text.js';
 
@@ -26,13 +26,13 @@ const serviceOf = (text) => {
 };
 
 export function Services() {
-  const filter = useFilter();
+  const filter = useFilter(PAGE);
   const search = {
     text: filter.get('search'),
     problems: filter.get('problems') !== '',
     namespace: namespace(),
     group: filter.get('group'),
-    pageSize: PAGE,
+    pageSize: filter.pageSize,
     after: filter.after ? serviceOf(filter.after) : undefined,
   };
   const { data, error } = useCall('Registry/Search', search);
@@ -48,7 +48,7 @@ export function Services() {
         <label class="inline"><input type="checkbox" checked=${filter.get('problems') !== ''} onChange=${filter.set('problems')} />${t('Only with problems')}</label>
       </div>
       <${Failure} error=${error} />
-      ${data && html`<${Table} caption=${t('Services')} rows=${rows} filter=${false} paged=${data.more || filter.after}
+      ${data && html`<${Table} caption=${t('Services')} rows=${rows} filter=${false} ...${filter.paging(data.more && rows.at(-1).key)}
         empty=${filter.get('problems') ? t('No matching service has a problem.') : t('There is no such service.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} /><${Found} ...${row.found} />`],
         [t('Health'), (row) => [healthBadge(row), disabledBadge(disabled(row)), notes(row)], '', healthyShare],
@@ -56,6 +56,5 @@ export function Services() {
         [t('Group'), (row) => row.service.group],
         ...namespace() ? [] : [[t('Namespace'), (row) => row.service.namespace]],
       ]} />`}
-      <${Pages} ...${filter.pages(data?.more && rows[rows.length - 1].key)} />
     </section>`;
 }

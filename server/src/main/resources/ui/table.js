@@ -1,15 +1,20 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// A table that sorts, filters and selects rows.
-import { html, render, useRef, useState } from './preact.js';
+// A table that sorts, filters, pages and selects rows.
+import { html, render, useLayoutEffect, useRef, useState } from './preact.js';
 import { hasAddress } from './hosts.js';
 import { compare, sortKey } from './order.js';
-import { t } from './text.js';
+import { count, t } from './text.js';
 
 /**
  * @template Row
  * @typedef {[title: string, cell: (row: Row) => unknown, kind?: string, sortValue?: (row: Row) => unknown]} Column
+ */
+
+/**
+ * @typedef {{number: number, previous: (() => void) | null, next: (() => void) | null}} Position
+ * @typedef {Position & {query: string, onArranged: (isArranged: boolean) => void}} Source A list that the server pages.
  */
 
 const ROWS_WITHOUT_FILTER = 10;
@@ -57,6 +62,38 @@ function Heading({ column, sign, onSort }) {
     : html`<span class="skip">${title || t('Actions')}</span>`}</th>`;
 }
 
+/** @param {Position} props */
+const Pages = ({ number, previous, next }) => (previous || next) && html`<div class="row paging">
+  <button type="button" disabled=${!previous} onClick=${previous}>${t('Previous page')}</button>
+  <span class="soft">${t('Page {0}', number)}</span>
+  <button type="button" disabled=${!next} onClick=${next}>${t('Next page')}</button></div>`;
+
+/** Leads through a list that is too long to sort at once. @param {Position & {size: number}} props */
+const Parts = ({ number, previous, next, size }) => (previous || next) && html`<div class="notice" role="status">
+  ${t('Sorting and filtering cover only the {1} {1|row|rows} in part {0} of this list.', number, count(size))}
+  <div class="row"><button type="button" disabled=${!previous} onClick=${previous}>${t('Previous part')}</button>
+    <button type="button" disabled=${!next} onClick=${next}>${t('Next part')}</button></div></div>`;
+
+/**
+ * Returns a function that cuts rows to the open page.
+ * @param {string} view the first page opens when it changes
+ * @param {number} pageRows
+ * @returns {<Row>(rows: Row[]) => [Row[], Position]}
+ */
+function usePage(view, pageRows) {
+  const [wanted, open] = useState(0);
+  useLayoutEffect(() => open(0), [view]);
+  return (rows) => {
+    const last = Math.max(0, Math.ceil(rows.length / pageRows) - 1);
+    const index = Math.min(wanted, last);
+    return [rows.slice(index * pageRows, (index + 1) * pageRows), {
+      number: index + 1,
+      previous: index > 0 ? () => open(index - 1) : null,
+      next: index < last ? () => open(index + 1) : null,
+    }];
+  };
+}
+
 /**
  * On a narrow screen each row is a card.
  * @template {{key?: unknown}} Row
@@ -66,19 +103,26 @@ function Heading({ column, sign, onSort }) {
  * @param {Row[]} props.rows
  * @param {unknown} [props.empty] shown if there are no rows
  * @param {boolean} [props.filter] whether there is a filter field; by default, long tables have one
- * @param {boolean} [props.paged] whether the rows are one of several pages
+ * @param {number} [props.pageRows] how many rows a page has; by default, all
+ * @param {Source} [props.source]
+ * @param {boolean} [props.truncated] whether the list has reached a limit of the server
  * @param {(rows: Row[], clear: () => void) => unknown} [props.selection] the toolbar; also called with no rows
  */
-export function Table({ caption, columns, rows, empty, filter, paged, selection }) {
+export function Table({
+  caption, columns, rows, empty, filter, pageRows = Number.MAX_SAFE_INTEGER, source, truncated, selection,
+}) {
   const [search, setSearch] = useState('');
   const [order, setOrder] = useState({ title: null, sign: 0 });
   const [, show] = useState(null);
   const keys = useRef(new Set());
-
-  const hasFilter = filter ?? (rows.length > ROWS_WITHOUT_FILTER || search !== '');
-  const matching = hasFilter && search ? filtered(rows, columns, search) : rows;
   const sortColumn = columns.find(([title]) => title === order.title);
-  const shown = sortColumn ? sorted(matching, sortColumn, order.sign) : matching;
+  const isArranged = Boolean(sortColumn || search);
+  useLayoutEffect(() => source?.onArranged(isArranged), [isArranged]);
+  const pageOf = usePage(JSON.stringify([order, search, source?.query]), pageRows);
+
+  const hasFilter = filter ?? (rows.length > ROWS_WITHOUT_FILTER || Boolean(source?.previous) || search !== '');
+  const matching = hasFilter && search ? filtered(rows, columns, search) : rows;
+  const [shown, position] = pageOf(sortColumn ? sorted(matching, sortColumn, order.sign) : matching);
   // A row that disappears loses its selection, also if it comes back.
   const selected = shown.filter((row) => keys.current.has(row.key));
   keys.current = new Set(selected.map((row) => row.key));
@@ -108,7 +152,9 @@ export function Table({ caption, columns, rows, empty, filter, paged, selection 
       ${selection?.(selected, () => select([]))}
       <span class="soft" aria-live="polite">${selected.length > 0 && t('{0} selected', selected.length)}</span>
     </div>`}
-    ${paged && (sortColumn || search) && html`<p class="soft">${t('Only this page is sorted and filtered.')}</p>`}
+    ${isArranged && source && html`<${Parts} ...${source} size=${rows.length} />`}
+    ${isArranged && truncated && html`<div class="notice" role="status">
+      ${t('This list has reached the limit of the server. Sorting and filtering cover only its {0} {0|row|rows}.', count(rows.length))}</div>`}
     ${!shown.length && html`<p class="soft">${rows.length ? t('No row matches the filter.') : empty}</p>`}
     ${shown.length > 0 && html`<div class="scroll" tabindex="0" role="region" aria-label=${caption}><table>
       <thead><tr>
@@ -122,5 +168,6 @@ export function Table({ caption, columns, rows, empty, filter, paged, selection 
         ${columns.map(([title, cell, kind]) => html`<td class=${kind} data-title=${title}>${cell(row)}</td>`)}
       </tr>`)}</tbody>
     </table></div>`}
+    <${Pages} ...${source && !isArranged ? source : position} />
   </div>`;
 }
