@@ -216,7 +216,7 @@ const MAX_REST_MS = 10_000;
 const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize'];
 
 /**
- * The answer to a call as { data, error, reload }. It is read again after each change or, with 'tick', every second; not with
+ * The answer to a call as { data, error, reload, request }. It is read again after each change or, with 'tick', every second; not with
  * 'never', and with 'once' only until it has succeeded. A null request makes no call.
  * The data never belongs to another namespace or subject.
  *
@@ -243,9 +243,9 @@ export function useCall(method, request = {}, when = 'change', how = call) {
       const startMs = performance.now();
       try {
         data = await how(method, request);
-        if (isOpen) setState({ subject, data, reload: load });
+        if (isOpen) setState({ subject, request, data, reload: load });
       } catch (error) {
-        if (isOpen) setState({ subject, data, error, reload: load });
+        if (isOpen) setState({ subject, request, data, error, reload: load });
       }
       const endMs = performance.now();
       restsUntilMs = endMs + Math.min(REST_FACTOR * (endMs - startMs), MAX_REST_MS);

@@ -43,7 +43,7 @@ const columns = () => [
 export function Audit() {
   const filter = useFilter(PAGE);
   // A search may read all files of all servers, so it does not repeat by itself.
-  const { data, error, reload } = useCall('Operator/ListAuditEvents', {
+  const { data, error, reload, request } = useCall('Operator/ListAuditEvents', {
     allServers: true,
     text: filter.get('search'),
     caller: inEnglish(filter.get('caller')),
@@ -75,7 +75,7 @@ export function Audit() {
       </div>
       <${Failure} error=${error ?? incomplete(data)} />
       ${data && !error && html`<${Table} caption=${t('Audit')} columns=${columns()} empty=${empty}
-        filter=${false} ...${filter.paging(data.nextPageToken)}
+        filter=${false} ...${filter.paging(data.nextPageToken, request)}
         rows=${events.map((event) => ({ ...event, key: event.id }))} />`}
     </section>`;
 }

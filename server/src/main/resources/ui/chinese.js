@@ -20,7 +20,7 @@ export const chinese = {
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
   'A migration is running. Subscribers at the source registry are missing.': '迁移正在进行，未包含源注册中心的订阅者。',
   'A rollout is running in the target. End it before you copy.': '目标正在进行金丝雀发布，请先结束再复制。',
-  'A rollout is running. Publishing all at once ends it.': '金丝雀发布正在进行，全量发布会将其结束。',
+  'A rollout is running. Publishing a draft all at once ends it.': '金丝雀发布正在进行，全量发布草稿会将其结束。',
   'A secret cannot be decrypted': '密文无法解密',
   'A server has just started. Some subscribers may not have reconnected yet.':
     '有服务器刚刚启动，部分订阅者可能尚未重新连接。',
@@ -123,6 +123,7 @@ export const chinese = {
   'Configurations have changed since the preview. Nothing was imported. Preview again.':
     '配置在预览后已变更，未导入任何内容。请重新预览。',
   'Configurations in sync': '一致的配置',
+  'Configurations with a warning or an error below: {0}.': '下方有 {0} 个配置存在警告或错误。',
   'Configurations without their contents': '配置（不含内容）',
   'Confirmed by all subscribers': '所有订阅者已确认',
   'Conflict': '冲突',
@@ -925,7 +926,7 @@ export const chinese = {
   '{0} % of all clients': '全部客户端的 {0} %',
   'Step {0} %: {1} of {2} {2|listener|listeners} reached, healthy for {3} of the required {4}.':
     '{0} % 阶段：已推送给 {2} 个监听者中的 {1} 个，已保持健康 {3}（需要 {4}）。',
-  '{0} (not applied)': '{0}（未应用）',
+  '{0} (not applied)': '{0}（未生效）',
   '{0} added': '新增 {0} 个',
   '{0} ago': '{0}前',
   '{0} committed by a quorum, {1} applied on this server': '多数派已提交 {0}，本服务器已应用 {1}',

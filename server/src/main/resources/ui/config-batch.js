@@ -5,7 +5,7 @@
 import { html, useEffect, useRef, useState } from './preact.js';
 import { incomplete } from './api.js';
 import { Checked, Warnings } from './config-check.js';
-import { nameOf, Outcome } from './config-parts.js';
+import { nameOf, Outcome, WarningCount } from './config-parts.js';
 import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
 import { nameOf as listenerName } from './listener-name.js';
@@ -100,12 +100,17 @@ export function Batch({ tasks, button, done }) {
   };
   const changes = plans.filter((each) => each.run).length;
   const failed = plans.filter((each) => each.error).length;
-  return html`<ul class="config-changes">
+  const warned = plans.filter((each) => each.error || each.warnings?.some(Boolean) || each.writeWarnings?.warnings?.length);
+  const isList = tasks.length > 1;
+  const confirmation = phase === 'planned' && changes > 0 && html`<div class="row config-reason">
+    <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>
+    <${Action} confirms main=${!plans.some((each) => each.endsRollout)} run=${runAll}>${button(changes)}<//></div>`;
+  return html`${isList && confirmation}
+    ${isList && phase === 'planned' && html`<${WarningCount} configs=${warned.length} />`}
+    <ul class="config-changes">
       ${plans.map((plan) => html`<${Change} plan=${plan} startsOpen=${tasks.length <= MAX_OPEN_DIFFS} />`)}</ul>
     ${phase === 'planning' && html`<p class="soft" role="status">${t('Waiting for the server')}</p>`}
-    ${phase === 'planned' && changes > 0 && html`<div class="row">
-      <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>
-      <${Action} confirms main=${!plans.some((each) => each.endsRollout)} run=${runAll}>${button(changes)}<//></div>`}
+    ${!isList && confirmation}
     ${['running', 'ended'].includes(phase) && html`<${Outcome}><span class=${failed ? 'bad' : ''}>${phase === 'running'
       ? t('{0} remaining. If you leave this page, they are skipped.', changes)
       : t('Done: {0}. Failed: {1}.', plans.filter((each) => each.isDone).length, failed)}</span><//>`}`;

@@ -121,7 +121,7 @@ export function Editor({ config, onPublished }) {
           disabled=${isReadOnly || hasConflict || Boolean(marker)}
           onClick=${() => setReviewed(shown)}>${t('Publish')}</button></div>`}</div>
     ${config.canary && !isReadOnly
-      && html`<p class="warn">${t('A rollout is running. Publishing all at once ends it.')}</p>`}
+      && html`<p class="warn">${t('A rollout is running. Publishing a draft all at once ends it.')}</p>`}
     <div class="side-by-side">
       <${CodeEditor} value=${shown.content} syntax=${shown.type || key.dataId.split('.').pop()} readOnly=${isReadOnly}
         controls=${controls}

@@ -5,7 +5,7 @@
 import { html, useRef, useState } from './preact.js';
 import { call } from './api.js';
 import { Checked, Warnings } from './config-check.js';
-import { nameOf, Outcome, SelectedNamespace } from './config-parts.js';
+import { nameOf, Outcome, SelectedNamespace, WarningCount } from './config-parts.js';
 import { warningsOf } from './config-warnings.js';
 import { Action, Badge, Dialog, Form, reveal, Table } from './parts.js';
 import { fromServer, t } from './text.js';
@@ -13,7 +13,7 @@ import { fromServer, t } from './text.js';
 /**
  * @typedef {{key: import('./config-parts.js').ConfigKey, effect?: keyof effects, problem?: string, check?: object,
  *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean, md5?: string,
- *   writeWarnings?: object}} Imported
+ *   writeWarnings?: {warnings?: string[]}}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
 
@@ -61,6 +61,7 @@ function Preview({ request, result, onDone }) {
   const { configs = [], leftOut = [] } = result;
   const force = configs.some((each) => each.problem);
   const changes = configs.filter(isChange).length;
+  const warned = configs.filter((each) => each.problem || each.endsRollout || each.writeWarnings?.warnings?.length);
   const publish = () => call('Config/Import', { ...request, force, expectedPlan: result.plan })
     .then(() => onDone(t('Imported into {0}: {1} of {2}.', request.namespace, changes, configs.length)), setError);
   if (error?.code === 'aborted') {
@@ -69,6 +70,7 @@ function Preview({ request, result, onDone }) {
   }
   if (error) return html`<${Outcome} error=${error} />`;
   return html`<${Warnings} ...${result} />
+    ${configs.length > 1 && html`<${WarningCount} configs=${warned.length} />`}
     <${Table} caption=${t('Preview')} columns=${columns} filter=${false}
       rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}

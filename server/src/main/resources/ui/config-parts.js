@@ -5,6 +5,7 @@
 import { html, useEffect, useRef } from './preact.js';
 import { access, Failure, NamespaceField } from './parts.js';
 import { namespace } from './route.js';
+import { t } from './text.js';
 
 /**
  * @typedef {{namespace: string, group: string, dataId: string}} ConfigKey
@@ -34,6 +35,10 @@ export const namespacesOf = (configs) => [...new Set(configs.map(({ key }) => ke
 export const SelectedNamespace = () => (namespace()
   ? html`<input type="hidden" name="namespace" value=${namespace()} />`
   : html`<${NamespaceField} />`);
+
+/** In a long preview, a warning can be out of view while the confirm button is not. @param {{configs: number}} props */
+export const WarningCount = ({ configs }) => configs > 0
+  && html`<p class="notice">${t('Configurations with a warning or an error below: {0}.', configs)}</p>`;
 
 /**
  * The result of an action. It takes the focus, because it replaces the action's button.

@@ -22,7 +22,7 @@ import { t } from './text.js';
  * @property {{before: string, after: string}} [contents]
  * @property {import('./drafts.js').Draft} [draft] the copy as a draft of the target; absent if the user cannot edit that
  * @property {object} [check] the server's check of the content
- * @property {object} [writeWarnings] the server's warnings about the write
+ * @property {{warnings?: string[]}} [writeWarnings] the server's warnings about the write
  * @property {Audience} [audience] absent if the user may not list listeners
  * @property {import('./config-parts.js').Rejection} [error] why it cannot be done
  * @property {(message: string) => Promise<unknown>} [run] absent if nothing can or must be done

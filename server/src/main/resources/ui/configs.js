@@ -97,7 +97,7 @@ const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
 /** One page. A search reads many contents, so it is repeated only when `refresh` changes. */
 function List({ query, paging, refresh, openDialog, onDone }) {
   const { scope, text, deleted } = query;
-  const { data, error, reload } = useCall(...(text
+  const { data, error, reload, request } = useCall(...(text
     ? ['Config/Search', query, 'never']
     : [deleted ? 'Config/ListDeleted' : 'Config/List', scope, 'tick']));
   useEffect(() => {
@@ -122,7 +122,7 @@ function List({ query, paging, refresh, openDialog, onDone }) {
   return html`<${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, onDone)}
       empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
-      filter=${false} ...${paging(next)} selection=${deleted ? undefined : toolbar} />`}
+      filter=${false} ...${paging(next, request.scope ?? request)} selection=${deleted ? undefined : toolbar} />`}
     ${gap && html`<p class="soft">${t('Rejections may be missing.')} ${gap.message}</p>`}
     ${data?.skippedContents && html`<p class="soft">
       ${t('Encrypted or expired contents that were not searched: {0}', count(data.skippedContents))}</p>`}

@@ -78,14 +78,15 @@ export function useFilter(pageRows) {
     }),
     after: starts[starts.length - 1] ?? '',
     pageSize: isArranged ? MAX_PAGE_SIZE : pageRows,
-    /** The properties of the Table. `following` is where the server's next page begins, if it has one. */
-    paging: (following) => ({
+    /** The properties of the Table. `following` is where the server's next page begins after the answered request. */
+    paging: (following, request) => ({
       pageRows,
       source: {
         query: `${query}`,
         number: starts.length + 1,
         previous: starts.length ? goTo(starts.slice(0, -1)) : null,
         next: following ? goTo([...starts, following]) : null,
+        isPart: request.pageSize === MAX_PAGE_SIZE,
         onArranged,
       },
     }),

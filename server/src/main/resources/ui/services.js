@@ -35,7 +35,7 @@ export function Services() {
     pageSize: filter.pageSize,
     after: filter.after ? serviceOf(filter.after) : undefined,
   };
-  const { data, error } = useCall('Registry/Search', search);
+  const { data, error, request } = useCall('Registry/Search', search);
   const disabledIn = useDisabled(search);
   // A search for instances finds only some of a service, so their count would be too low.
   const disabled = (row) => (search.text && row.found.matching ? undefined : disabledIn(row.service));
@@ -48,7 +48,7 @@ export function Services() {
         <label class="inline"><input type="checkbox" checked=${filter.get('problems') !== ''} onChange=${filter.set('problems')} />${t('Only with problems')}</label>
       </div>
       <${Failure} error=${error} />
-      ${data && html`<${Table} caption=${t('Services')} rows=${rows} filter=${false} ...${filter.paging(data.more && rows.at(-1).key)}
+      ${data && html`<${Table} caption=${t('Services')} rows=${rows} filter=${false} ...${filter.paging(data.more && rows.at(-1).key, request)}
         empty=${filter.get('problems') ? t('No matching service has a problem.') : t('There is no such service.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} /><${Found} ...${row.found} />`],
         [t('Health'), (row) => [healthBadge(row), disabledBadge(disabled(row)), notes(row)], '', healthyShare],

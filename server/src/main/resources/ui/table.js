@@ -14,7 +14,8 @@ import { count, t } from './text.js';
 
 /**
  * @typedef {{number: number, previous: (() => void) | null, next: (() => void) | null}} Position
- * @typedef {Position & {query: string, onArranged: (isArranged: boolean) => void}} Source A list that the server pages.
+ * @typedef {Position & {query: string, isPart: boolean, onArranged: (isArranged: boolean) => void}} Source
+ *   A list that the server pages. `isPart` says that the larger page for sorting and filtering has arrived.
  */
 
 const ROWS_WITHOUT_FILTER = 10;
@@ -152,7 +153,7 @@ export function Table({
       ${selection?.(selected, () => select([]))}
       <span class="soft" aria-live="polite">${selected.length > 0 && t('{0} selected', selected.length)}</span>
     </div>`}
-    ${isArranged && source && html`<${Parts} ...${source} size=${rows.length} />`}
+    ${isArranged && source?.isPart && html`<${Parts} ...${source} size=${rows.length} />`}
     ${isArranged && truncated && html`<div class="notice" role="status">
       ${t('This list has reached the limit of the server. Sorting and filtering cover only its {0} {0|row|rows}.', count(rows.length))}</div>`}
     ${!shown.length && html`<p class="soft">${rows.length ? t('No row matches the filter.') : empty}</p>`}
