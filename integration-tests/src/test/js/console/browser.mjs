@@ -57,6 +57,13 @@ export async function http(method, path, form) {
   return answer.text();
 }
 
+/** A call of the API on a server without authentication. */
+export async function call(method, request) {
+  const response = await fetch(`${base}/roster.v1.${method}`,
+    { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(request) });
+  assert.ok(response.ok, await response.text());
+}
+
 export const register = (serviceName, ip, metadata = {}, more = {}) => http('POST', '/nacos/v1/ns/instance', {
   ...more, serviceName, ip, port: 8080, metadata: JSON.stringify({ 'preserved.heart.beat.timeout': 3600000, 'preserved.ip.delete.timeout': 3600000, ...metadata }),
 });

@@ -3,17 +3,11 @@
 
 // Orders with two instances, billing with one, and a job listen to shop.yaml. They reject a limit of 900.
 import assert from 'node:assert/strict';
-import { base, checkAccessibility, click, open, page, publish, see, shot } from './browser.mjs';
+import { call, checkAccessibility, click, open, page, publish, see, shot } from './browser.mjs';
 import { setContent } from './editing.mjs';
 
 const CONFIG = 'config/public/DEFAULT_GROUP/shop.yaml';
 const dialog = page.getByRole('dialog');
-
-async function call(method, request) {
-  const response = await fetch(`${base}/roster.v1.${method}`,
-    { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(request) });
-  assert.ok(response.ok, await response.text());
-}
 
 async function look(name) {
   await checkAccessibility(name);

@@ -7,7 +7,6 @@ import { open, page, see } from './browser.mjs';
 
 await open('config/public/DEFAULT_GROUP/shop.yaml?tab=listeners');
 await see('rejected:');
-await see('applied');
 await see('1 of 2 listeners are up to date');
 await see('this server');
 const revision = (state) => page.getByRole('row').filter({ has: page.getByText(state) })

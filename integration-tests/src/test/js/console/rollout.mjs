@@ -10,6 +10,7 @@ await open('config/public/DEFAULT_GROUP/shop.yaml');
 await setContent(page, 'limit: 6');
 await click('Publish');
 await page.getByLabel('Canary rollout').check();
+await page.getByText('Exclusions and PromQL').press('Enter');
 await page.getByLabel('Excluded clients').fill('app:reprot');
 // The dialog grows when its responses arrive, so a click could miss the button.
 await page.getByRole('button', { name: 'Use the example for Spring Boot' }).press('Enter');
@@ -28,6 +29,7 @@ await see(/report at 127.0.0.9:8080 .* needs a restart/);
 await shot('rollout-clients');
 await confirm('Publish for all', 'Publish for all');
 await see('Not fully tested, but published for all: some values');
+assert.equal(await page.getByText('Requires a start with the content').count(), 0);
 await shot('rollout-untested');
 
 await fetch(`${base}/roster.v1.Config/StartRollout`, {

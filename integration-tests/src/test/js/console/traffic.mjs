@@ -153,6 +153,7 @@ await open('config/public/DEFAULT_GROUP/orders.yaml');
 await setContent(page, 'limit: 6');
 await click('Publish');
 await page.getByLabel('Canary rollout').check();
+await page.getByText('Exclusions and PromQL').press('Enter');
 await page.getByLabel('Excluded clients').fill('user:batch');
 await click('Start the rollout');
 await see('no client that can take part is listening');

@@ -194,6 +194,33 @@ class ConsoleIT {
     }
 
     @Test
+    void longDialogsKeepTheirButtonsInView() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient shop = server.client().app("shop").build()) {
+            shop.registerInstance("shop", "127.0.0.9", 8080);
+            shop.configs().publish("shop.yaml", "limit: 5");
+            shop.configs().subscribe("shop.yaml", config -> {});
+            run("dialogs", server.port());
+        }
+    }
+
+    @Test
+    void sortingAndFilteringCoverAllPagesOrSayWhatTheyCover() throws Exception {
+        try (TestServer server = TestServer.start("--startup-grace", "0");
+                RosterClient shop = server.client().app("shop").build();
+                RosterClient bulk = server.client().app("bulk").build()) {
+            shop.configs().publish("shop.yaml", "limit: 5");
+            shop.configs().subscribe("shop.yaml", config -> {});
+            IntStream.rangeClosed(0, 100).forEach(i -> shop.registerInstance("shop", "127.0.0.9", 8000 + i));
+            CompletableFuture.allOf(IntStream.rangeClosed(0, 1_000)
+                            .mapToObj(i -> bulk.registerInstanceAsync("bulk-" + i, "127.0.0.10", 8080))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            run("sorting", server.port());
+        }
+    }
+
+    @Test
     void instancesBehindAProxyAreOneLineWithoutACorrection() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
             run("proxy", server.port());
