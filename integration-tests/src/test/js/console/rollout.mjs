@@ -29,7 +29,7 @@ await see(/report at 127.0.0.9:8080 .* needs a restart/);
 await shot('rollout-clients');
 await confirm('Publish for all', 'Publish for all');
 await see('Not fully tested, but published for all: some values');
-assert.equal(await page.getByText('Requires a start with the content').count(), 0);
+assert.equal(await page.getByText('Startup test: on').count(), 0);
 await shot('rollout-untested');
 
 await fetch(`${base}/roster.v1.Config/StartRollout`, {
