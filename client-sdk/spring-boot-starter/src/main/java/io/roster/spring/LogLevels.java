@@ -3,6 +3,7 @@
 package io.roster.spring;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,15 @@ final class LogLevels {
     /** For each logger that the environment names, the level that it has otherwise; null if it inherits one. */
     private final Map<String, @Nullable LogLevel> defaults = new HashMap<>();
 
+    /** The members of the groups that the environment had at the start. */
+    private final Map<String, String[]> ownGroups;
+
     /** Before the first refresh. */
     LogLevels(ConfigurableApplicationContext context, Map<String, LogLevel> initial) {
         this.context = context;
+        ownGroups = Binder.get(context.getEnvironment())
+                .bind("logging.group", Bindable.mapOf(String.class, String[].class))
+                .orElse(Map.of());
         wanted().keySet().forEach(name -> defaults.put(name, initial.get(name)));
     }
 
@@ -64,18 +71,26 @@ final class LogLevels {
 
     private Map<String, LogLevel> wanted() {
         Map<String, LogLevel> levels = new HashMap<>();
-        LoggerGroups groups = context.getBeanProvider(LoggerGroups.class).getIfUnique(LoggerGroups::new);
         Binder.get(context.getEnvironment())
                 .bind(PREFIX, Bindable.mapOf(String.class, LogLevel.class))
                 .orElse(Map.of())
                 .forEach((name, level) -> {
                     levels.put(name.equalsIgnoreCase("root") ? LoggingSystem.ROOT_LOGGER_NAME : name, level);
-                    LoggerGroup group = groups.get(name);
-                    if (group != null) {
-                        group.getMembers().forEach(member -> levels.put(member, level));
-                    }
+                    membersOf(name).forEach(member -> levels.put(member, level));
                 });
         return levels;
+    }
+
+    /** Spring's bean has the built-in groups. It lacks the application's if a bootstrap context has created it. */
+    private List<String> membersOf(String name) {
+        String[] own = ownGroups.get(name);
+        if (own != null) {
+            return List.of(own);
+        }
+        LoggerGroup group = context.getBeanProvider(LoggerGroups.class)
+                .getIfUnique(LoggerGroups::new)
+                .get(name);
+        return group == null ? List.of() : group.getMembers();
     }
 
     private static LoggingSystem system() {

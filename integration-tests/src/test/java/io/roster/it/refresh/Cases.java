@@ -105,6 +105,24 @@ final class Cases {
         }
     }
 
+    static void aLevelReachesTheMembersOfAGroup(Deployment orders) {
+        Content grouped = FIRST.with("logging.group.money", "com.example.billing");
+        orders.restart(grouped);
+
+        orders.publish(grouped.with("logging.level.money", "TRACE"));
+
+        assertThat(orders.application.observe()).containsEntry("billing log", "TRACE");
+    }
+
+    static void anImportInTheBootstrapFileOverridesPackagedFiles(Deployment orders) {
+        orders.restart(FIRST);
+
+        ConfigListener report = orders.publish(FIRST.with("orders.region", "north"));
+
+        assertThat(report.getOverriddenPropertiesMap()).isEmpty();
+        assertThat(orders.application.observe()).containsEntry("orders.region", "north");
+    }
+
     /** The comparison would prove nothing about a key whose effect the application does not show. */
     static void allKeysHaveAnEffect(Deployment orders) {
         List<Setting> settings = orders.variant.allSettings().stream()

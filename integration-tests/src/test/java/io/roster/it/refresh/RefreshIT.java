@@ -46,6 +46,7 @@ class RefreshIT {
             new Case(Variant.PLAIN, "Feign timeout", Cases::aFeignTimeoutNeedsARestart),
             new Case(Variant.PLAIN, "rollback", Cases::aRollbackRemovesLogLevelsAndValues),
             new Case(Variant.PLAIN, "unused key", Cases::anUnusedKeyLeavesAllBeansAlone),
+            new Case(Variant.BOOTSTRAP, "log group", Cases::aLevelReachesTheMembersOfAGroup),
             new Case(Variant.BOOTSTRAP, "keeps listening", Cases::theImportKeepsListening));
 
     private static final List<Case> OTHER_CASES = List.of(
@@ -57,6 +58,7 @@ class RefreshIT {
             new Case(Variant.GATEWAY, "each value", Cases::eachValueOfTheGatewayIsReportedCorrectly),
             new Case(Variant.MVC_GATEWAY, "all keys", Cases::allKeysHaveAnEffect),
             new Case(Variant.MVC_GATEWAY, "each value", Cases::eachValueOfTheGatewayIsReportedCorrectly),
+            new Case(Variant.BOOTSTRAP_FILE, "packaged files", Cases::anImportInTheBootstrapFileOverridesPackagedFiles),
             new Case(Variant.BOOTSTRAP_FILE, "keeps listening", Cases::theImportKeepsListening));
 
     private @Nullable Deployment deployment;

@@ -63,8 +63,11 @@ record Rules(List<Setting> settings, NewStarts newStarts, Content started) {
 
     /** A bean is rebound only if one of its keys has changed, and Spring Cloud's events announce each new value. */
     void checkRefresh(Snapshot before, Snapshot now, Map<String, List<String>> notes) {
+        Set<String> effects = differences(now.behavior(), before.behavior()).keySet();
+        // A profile's file does not override an import in bootstrap.yml.
         List<Setting> changed = settings.stream()
-                .filter(each -> each.kind() == Kind.REFRESHABLE)
+                .filter(each -> each.kind() == Kind.REFRESHABLE
+                        || (each.kind() == Kind.OVERRIDDEN && effects.contains(each.effect())))
                 .filter(each -> !Objects.equals(
                         before.content().get(each.key()), now.content().get(each.key())))
                 .toList();
@@ -74,7 +77,6 @@ record Rules(List<Setting> settings, NewStarts newStarts, Content started) {
                     .as("changed keys, since the bean %s was rebound", bean)
                     .anyMatch(key -> key.startsWith(bean + '.'));
         }
-        Set<String> effects = differences(now.behavior(), before.behavior()).keySet();
         for (Setting setting : changed) {
             if (effects.contains(setting.effect())) {
                 assertThat(notes.get("changed"))
