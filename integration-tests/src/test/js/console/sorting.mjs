@@ -77,6 +77,8 @@ await shot('sorting-part');
 await click('Next part');
 await seeFirst('web-219');
 await see('only the 122 rows in part 2 of this list');
+await page.reload();
+await seeFirst('bulk-0');
 await page.getByLabel('Language').selectOption('zh');
 await click('服务');
 await see('排序和筛选仅作用于此列表第 1 部分的 1,000 行。');

@@ -32,7 +32,7 @@ export default {
   CANARY_UNHEALTHY: '在 {1} 中的实例 {0} 不健康',
   CANARY_WAS_LAST: '{0}，导致 {1} 没有健康实例',
   CANARY_CRASHED: '崩溃后已由新进程接替',
-  CANARY_REJECTED: '拒绝了版本 {0}：{1}',
+  CANARY_REJECTED: '拒绝了修订号 {0}：{1}',
   ROLLED_BACK_BY_QUERY: '已在 {0} % 阶段回滚：查询返回了结果',
   ROLLED_BACK_AT_DEADLINE: '已在 {0} % 阶段回滚：该阶段未在截止时间前通过',
   DEADLINE_PASSED: '该阶段未在 {0} 内通过：{1}',

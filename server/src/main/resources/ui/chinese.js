@@ -898,7 +898,7 @@ export const chinese = {
   'self-preservation': '自我保护',
   'skip them': '跳过',
   'slow consumer': '慢消费者',
-  'stable revision {0}': '正式版本 {0}',
+  'stable revision {0}': '正式版本，修订号 {0}',
   'starting: {0} %': '预热中：{0} %',
   'elected at the first change': '首次变更时选举',
   'step {0} %, {1} of {2} {2|listener|listeners}': '{0} % 阶段，{2} 个监听者中的 {1} 个',

@@ -4,7 +4,7 @@ import { html } from './preact.js';
 import { incomplete, useCall } from './api.js';
 import { address, Badge, Failure, Scope, ServiceLink, Table, useFilter } from './parts.js';
 import { href, namespace } from './route.js';
-import { clock, count, duration, t } from './text.js';
+import { clock, count, duration, revisionText, t } from './text.js';
 
 const PAGE = 100;
 
@@ -53,7 +53,7 @@ export function Client({ path }) {
       <section class="card"><h2>${t('Subscriptions')}</h2><${Table} caption=${t('Subscriptions')} rows=${subscriptions} empty=${t('None.')} columns=${[
         [t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`],
         [t('Namespace'), (row) => row.service.namespace],
-        [t('Sent revision'), (row) => count(row.sentRevision), 'number'],
+        [t('Sent revision'), (row) => revisionText(row.sentRevision), 'number'],
         [t('State'), (row) => (row.pending ? html`<${Badge} kind="bad">${t('slow consumer')}<//>` : t('up to date'))],
       ]} /></section>`}`;
 }

@@ -107,9 +107,10 @@ export function Batch({ tasks, button, done }) {
     <${Action} confirms main=${!plans.some((each) => each.endsRollout)} run=${runAll}>${button(changes)}<//></div>`;
   return html`${isList && confirmation}
     ${isList && phase === 'planned' && html`<${WarningCount} configs=${warned.length} />`}
+    ${phase === 'planning' && html`<p class="soft" role="status">
+      ${t('Waiting for the server')} ${isList && `(${plans.length} / ${tasks.length})`}</p>`}
     <ul class="config-changes">
       ${plans.map((plan) => html`<${Change} plan=${plan} startsOpen=${tasks.length <= MAX_OPEN_DIFFS} />`)}</ul>
-    ${phase === 'planning' && html`<p class="soft" role="status">${t('Waiting for the server')}</p>`}
     ${!isList && confirmation}
     ${['running', 'ended'].includes(phase) && html`<${Outcome}><span class=${failed ? 'bad' : ''}>${phase === 'running'
       ? t('{0} remaining. If you leave this page, they are skipped.', changes)

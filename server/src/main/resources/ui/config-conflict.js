@@ -8,14 +8,14 @@ import { Difference } from './difference.js';
 import { merge } from './lines.js';
 import { Action } from './parts.js';
 import { reasonText, userName } from './stored-text.js';
-import { clock, count, t } from './text.js';
+import { clock, revisionText, t } from './text.js';
 
 /** @import { Version } from './config-versions.js' */
 /** @import { Draft } from './drafts.js' */
 
 /** Who published a version, when and why. @param {Version} version */
 export const origin = ({ revision, author, address, changedAtMs, message }) => (
-  [t('Revision {0}', count(revision)), userName(author) || address, clock(changedAtMs), reasonText({ message })]
+  [t('Revision {0}', revisionText(revision)), userName(author) || address, clock(changedAtMs), reasonText({ message })]
     .filter(Boolean).join(' · '));
 
 /**

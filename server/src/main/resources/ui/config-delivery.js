@@ -9,7 +9,7 @@ import { ReplaceDialog } from './config-review.js';
 import { isInherited } from './config-versions.js';
 import { namesText } from './listener-name.js';
 import { silence, usePoll } from './poll.js';
-import { count, t } from './text.js';
+import { count, revisionText, t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
 /** @import { Name } from './listener-name.js' */
@@ -56,7 +56,7 @@ const sentencesOf = (summary) => [
  */
 function Outcome({ config: { key }, version, isNew, children }) {
   const { data, error } = useSummary({ key, gray: version.gray });
-  const revision = count(version.revision);
+  const revision = revisionText(version.revision);
   const name = version.gray ? t('Gray version {0}', version.gray) : t('Revision {0}', revision);
   // A member that lags behind, or is ahead, counts another version.
   const summary = isInherited(key, version) || data?.revision === version.revision ? data : undefined;
@@ -98,5 +98,5 @@ export function Delivery({ config }) {
       ${each === stable && previous && html`<button type="button" onClick=${() => setRestored(previous)}>
         ${t('Restore the previous content')}</button>`}<//>`)}</div>
     ${restored && html`<${ReplaceDialog} config=${config} version=${restored} run=${restore} button=${t('Restore')}
-      title=${t('Restore revision {0}', count(restored.revision))} onClose=${() => setRestored(null)} />`}`;
+      title=${t('Restore revision {0}', revisionText(restored.revision))} onClose=${() => setRestored(null)} />`}`;
 }

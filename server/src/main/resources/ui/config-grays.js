@@ -9,7 +9,7 @@ import { ReplaceDialog } from './config-review.js';
 import { useContent, useOperatorCall } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Action, Failure, Table } from './parts.js';
-import { count, number, t } from './text.js';
+import { number, revisionText, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, GrayRule, Version } from './config-versions.js' */
 
@@ -90,7 +90,7 @@ export function Grays({ config }) {
   const columns = [
     [t('Name'), (row) => row.gray],
     [t('Clients'), (row) => ruleText(row.rule)],
-    [t('Revision'), (row) => count(row.revision), 'number'],
+    [t('Revision'), (row) => revisionText(row.revision), 'number'],
     ['', (row) => mayWrite(config.key) && html`<button type="button" aria-label=${t('Publish {0} for all', row.gray)}
         onClick=${() => setPromoted(row)}>${t('Publish for all')}</button>
       ${' '}<${Action} label=${t('End {0}', row.gray)} question=${t('These listeners return to the stable version.')}
@@ -106,6 +106,6 @@ export function Grays({ config }) {
         outdated=${!isInForce(promoted, config) && OUTDATED} onClose=${() => setPromoted(null)}>
       ${number(config.stable.revision) > number(promoted.revision) && html`<label class="inline bad">
         <input type="checkbox" required />
-        ${t('Overwrite revision {0}, which is newer than this gray version', count(config.stable.revision))}</label>`}
+        ${t('Overwrite revision {0}, which is newer than this gray version', revisionText(config.stable.revision))}</label>`}
     <//>`}</section>`;
 }

@@ -12,7 +12,7 @@ import { Difference } from './difference.js';
 import { Dialog, Failure, Table } from './parts.js';
 import { parameters, replaceParameters } from './route.js';
 import { reasonText, userName } from './stored-text.js';
-import { clock, count, number, t } from './text.js';
+import { clock, number, revisionText, t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
 
@@ -27,9 +27,9 @@ function Comparison({ config, version, onClose }) {
   const before = useContent(config.key, version);
   const after = useContent(config.key, other);
   const onChange = (/** @type {{ target: HTMLSelectElement }} */ { target }) => setOther(find(target.value));
-  return html`<${Dialog} wide title=${t('Compare revision {0}', count(version.revision))} onClose=${onClose}>
+  return html`<${Dialog} wide title=${t('Compare revision {0}', revisionText(version.revision))} onClose=${onClose}>
     <label>${t('With revision')}<select value=${other.revision} onChange=${onChange}>${choices.map((each) => (
-      html`<option value=${each.revision}>${count(each.revision)}, ${clock(each.changedAtMs)}</option>`))}
+      html`<option value=${each.revision}>${revisionText(each.revision)}, ${clock(each.changedAtMs)}</option>`))}
     </select></label>
     <${Failure} error=${before.error ?? after.error} />
     ${before.loaded && after.loaded
@@ -58,7 +58,7 @@ export function History({ config }) {
   ].filter(Boolean).join(', ');
   /** @type {[string, (row: Version) => unknown, string?, ((row: Version) => number)?][]} */
   const columns = [
-    [t('Revision'), (row) => count(row.revision), 'number', (row) => number(row.revision)],
+    [t('Revision'), (row) => revisionText(row.revision), 'number', (row) => number(row.revision)],
     [t('Time'), (row) => clock(row.changedAtMs), '', (row) => number(row.changedAtMs)],
     [t('Who'), (row) => userName(row.author) || row.address],
     [t('Reason'), reasonText],
@@ -66,8 +66,8 @@ export function History({ config }) {
     ['', (row) => !row.removed && html`
       ${row.revision !== config.stable.revision && mayWrite(config.key) && html`<button type="button"
         onClick=${() => setRestored(row)}
-        aria-label=${t('Restore revision {0}', count(row.revision))}>${t('Restore')}</button>`}
-      ${' '}<button type="button" aria-label=${t('Compare revision {0}', count(row.revision))}
+        aria-label=${t('Restore revision {0}', revisionText(row.revision))}>${t('Restore')}</button>`}
+      ${' '}<button type="button" aria-label=${t('Compare revision {0}', revisionText(row.revision))}
         onClick=${() => setCompared(row)}>${t('Compare')}</button>`, 'actions'],
   ];
   return html`<section class="card">
@@ -76,5 +76,5 @@ export function History({ config }) {
     ${linked && html`<${RevisionChanges} config=${config} revision=${linked} onClose=${closeLinked} />`}
     ${compared && html`<${Comparison} config=${config} version=${compared} onClose=${() => setCompared(null)} />`}
     ${restored && html`<${ReplaceDialog} config=${config} version=${restored} run=${restore} button=${t('Restore')}
-      title=${t('Restore revision {0}', count(restored.revision))} onClose=${() => setRestored(null)} />`}</section>`;
+      title=${t('Restore revision {0}', revisionText(restored.revision))} onClose=${() => setRestored(null)} />`}</section>`;
 }

@@ -11,7 +11,7 @@ import { nameOf, nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
-import { count, number, t } from './text.js';
+import { count, number, revisionText, t } from './text.js';
 
 /** @import { ConfigState, GrayRule } from './config-versions.js' */
 /**
@@ -48,7 +48,7 @@ const overriddenOf = ({ overriddenProperties = {} }) => Object.entries(overridde
 /** The server does not know which revision a listener uses after a rejection. @param {Listener} listener */
 function revisionOf({ revision, error }) {
   if (!revision) return '';
-  return error ? t('{0} (not applied)', count(revision)) : count(revision);
+  return error ? t('{0} (not applied)', revisionText(revision)) : revisionText(revision);
 }
 
 /** The version that a listener should have. @param {Listener} listener */

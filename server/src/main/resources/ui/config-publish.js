@@ -13,7 +13,7 @@ import { chosenType, isInherited, ownRevision } from './config-versions.js';
 import { useWarnings } from './config-warnings.js';
 import { Failure } from './parts.js';
 import { RolloutFields, startRollout } from './rollout-form.js';
-import { count, t } from './text.js';
+import { revisionText, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, Version } from './config-versions.js' */
 /** @import { Draft } from './drafts.js' */
@@ -38,7 +38,7 @@ export const contentRequest = (key, { content, type, base }) => (
  * @type {(key: ConfigKey, draft: Draft, revision: string) => string}
  */
 function outcomeOf(key, { base, content, type }, revision) {
-  const values = [`${key.namespace}/${nameOf(key)}`, count(revision)];
+  const values = [`${key.namespace}/${nameOf(key)}`, revisionText(revision)];
   if (ownRevision(key, base) === '0') return t('Created {0}. Published as revision {1}.', ...values);
   return content === base.content && ['', base.type].includes(type)
     ? t('Unchanged {0}. Published as revision {1}.', ...values)
@@ -47,7 +47,7 @@ function outcomeOf(key, { base, content, type }, revision) {
 
 /** @type {(key: ConfigKey, gray: string, hasExisted: boolean, revision: string) => string} */
 function grayOutcomeOf(key, gray, hasExisted, revision) {
-  const values = [gray, `${key.namespace}/${nameOf(key)}`, count(revision)];
+  const values = [gray, `${key.namespace}/${nameOf(key)}`, revisionText(revision)];
   return hasExisted
     ? t('Updated the gray version {0} of {1} as revision {2}.', ...values)
     : t('Created the gray version {0} of {1} as revision {2}.', ...values);

@@ -7,7 +7,7 @@ import { origin } from './config-conflict.js';
 import { useContent } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Dialog, Failure } from './parts.js';
-import { count, number, t } from './text.js';
+import { number, revisionText, t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
 
@@ -31,7 +31,7 @@ function RevisionDiff({ config: { key, versions }, version }) {
   const after = useContent(key, to && !to.removed ? to : EMPTY);
   return html`<p class="soft">${origin(version)}</p>
     <p>${from && to
-    ? t('From revision {0} to revision {1}:', count(from.revision), count(to.revision))
+    ? t('From revision {0} to revision {1}:', revisionText(from.revision), revisionText(to.revision))
     : t('The history has no earlier version to compare it with.')}</p>
     <${Failure} error=${before.error ?? after.error} />
     ${before.loaded && after.loaded

@@ -58,10 +58,13 @@ export function useFilter(pageRows) {
     replaceParameters(next);
     show((before) => before + 1);
   };
-  const starts = query.getAll('after');
+  // A reload ends the sorting, and the larger parts of a sorted list must not then count as pages.
+  const starts = query.has('parts') === isArranged ? query.getAll('after') : [];
   const goTo = (all) => () => change((next) => {
     next.delete('after');
     all.forEach((each) => next.append('after', each));
+    if (isArranged && all.length) next.set('parts', 'yes');
+    else next.delete('parts');
   });
   const onArranged = (next) => {
     if (next === isArranged) return;

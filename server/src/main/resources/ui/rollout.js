@@ -12,7 +12,7 @@ import { OutdatedClients } from './outdated-clients.js';
 import { Action, Failure, Table } from './parts.js';
 import { warningsOfStart } from './rollout-form.js';
 import { configHref } from './route.js';
-import { count, duration, fromServer, number, t } from './text.js';
+import { count, duration, fromServer, number, revisionText, t } from './text.js';
 
 /** The server lists no more. */
 const MAX_CHOSEN = 100;
@@ -68,7 +68,7 @@ function Changes({ config: { key, stable, canary } }) {
 const NewerAncestor = ({ config: { key, stable, canary } }) => canary && isInherited(key, stable)
   && number(stable.revision) > number(canary.revision) && html`<div class="notice" role="alert">
     ${t('{0} has published revision {1} since this rollout began. Finishing it overrides that change.',
-      stable.key.namespace, count(stable.revision))}</div>`;
+      stable.key.namespace, revisionText(stable.revision))}</div>`;
 
 /** The chosen, failed and excluded clients. */
 function Clients({ rollout, change }) {

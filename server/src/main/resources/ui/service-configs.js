@@ -9,7 +9,7 @@ import { Failure, Table } from './parts.js';
 import { silence, usePoll } from './poll.js';
 import { joined } from './problem-groups.js';
 import { configHref } from './route.js';
-import { count, t } from './text.js';
+import { count, revisionText, t } from './text.js';
 
 /**
  * @typedef {{ key: import('./config-versions.js').ConfigKey, inheritedFrom?: string, stableRevision?: string,
@@ -23,7 +23,7 @@ function UsedConfig({ used: { key, inheritedFrom, stableRevision, instances, lis
   const rows = listeners.map((each) => ({ ...each, key: each.name?.address }));
   const facts = joined(key.group !== 'DEFAULT_GROUP' && key.group,
     inheritedFrom && t('inherited from {0}', inheritedFrom),
-    stableRevision ? t('stable revision {0}', count(stableRevision)) : t('no stable version'),
+    stableRevision ? t('stable revision {0}', revisionText(stableRevision)) : t('no stable version'),
     t('{0} {0|instance|instances}', count(instances)));
   return html`<section class="card config-stack used-config">
     <h2><a href=${configHref(key)}>${key.dataId}</a> <small class="soft">${facts}</small></h2>

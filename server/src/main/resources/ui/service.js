@@ -14,7 +14,7 @@ import { Changes } from './service-changes.js';
 import { ServiceConfigs } from './service-configs.js';
 import { ServiceSettings } from './service-settings.js';
 import { Tabs } from './tabs.js';
-import { count, t } from './text.js';
+import { count, revisionText, t } from './text.js';
 import { Timeline } from './timeline.js';
 
 const Notices = ({ summary }) => [
@@ -52,7 +52,7 @@ export function Service({ service }) {
         <span>${t('{0} of {1} enabled {1|instance|instances} healthy', count(summary.healthyInstances), count(summary.instances))}
           ${healthBar(summary, disabled)}</span>`}</div>
       <span class="soft">${t('Group {0}, namespace {1}', service.group, service.namespace)}
-        ${summary && ` · ${t('Revision')}\u00a0${count(summary.revision)}`}</span></div>
+        ${summary && ` · ${t('Revision')}\u00a0${revisionText(summary.revision)}`}</span></div>
     <${Failure} error=${!isMissing && error} />
     ${summary && html`<${Notices} summary=${summary} />`}
     <${Tabs} label=${t('Service')} tabs=${tabs.filter(Boolean)} />`;

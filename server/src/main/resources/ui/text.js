@@ -53,6 +53,9 @@ export const number = (value) => Number(value ?? 0);
 
 export const count = (value) => number(value).toLocaleString(language);
 
+/** Without separators, as in the server's messages and in commands. */
+export const revisionText = (value) => String(value ?? 0);
+
 export const clock = (ms) => new Date(number(ms)).toLocaleString(language, { hour12: false });
 
 export function duration(value) {
