@@ -122,7 +122,7 @@ record ServiceTimeline(ListServiceConfigsResponse used, GetTimelineResponse time
         } else if (event.hasConfig()) {
             table.row(time, "configuration", version(event.getConfig()));
         } else if (event.hasDeployment()) {
-            table.row(time, "instances", deployment(event.getDeployment()));
+            table.row(time, "instances", deployment(event.getDeployment(), time));
         } else if (event.hasInstance()) {
             table.row(
                     time,
@@ -143,12 +143,15 @@ record ServiceTimeline(ListServiceConfigsResponse used, GetTimelineResponse time
                         version.getMessage());
     }
 
-    private static String deployment(TimelineEvent.Deployment counts) {
+    /** @param time that of the last change. Other events may have happened since the first one */
+    private static String deployment(TimelineEvent.Deployment counts, String time) {
+        String since = Table.time(counts.getSinceMs());
         return (counts.getPartial() ? "at least " : "")
                 + joined(
                         counted(counts.getAdded(), "added"),
                         counted(counts.getRemoved(), "removed"),
-                        counted(counts.getLost(), "of them crashed or timed out"));
+                        counted(counts.getLost(), "of them crashed or timed out"),
+                        since.equals(time) ? "" : "since " + since);
     }
 
     private static String action(AuditEvent action) {
