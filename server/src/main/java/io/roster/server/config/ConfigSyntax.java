@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +63,13 @@ public final class ConfigSyntax {
 
     private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
     private static final byte[] ENTITY = "<!ENTITY".getBytes(UTF_8);
+
+    /** Java 24 lowered these so far that valid documents fail. The budget of the work bounds those that are 0, or off. */
+    private static final Map<String, Integer> XML_LIMITS = Map.of(
+            "jdk.xml.maxElementDepth", 0,
+            "jdk.xml.elementAttributeLimit", 10_000,
+            "jdk.xml.maxGeneralEntitySizeLimit", 0,
+            "jdk.xml.totalEntitySizeLimit", 0);
 
     private ConfigSyntax() {}
 
@@ -205,6 +213,7 @@ public final class ConfigSyntax {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        XML_LIMITS.forEach(factory::setProperty);
         try {
             XMLStreamReader reader = factory.createXMLStreamReader(text);
             while (reader.hasNext()) {

@@ -72,6 +72,13 @@ class ConfigSyntaxTest {
     }
 
     @Test
+    void xmlBeyondTheDefaultLimitsOfJava24IsValid() {
+        assertThat(problem("xml", "<a>".repeat(101) + "</a>".repeat(101))).isEqualTo("null");
+        assertThat(problem("xml", "<a " + lines(201, "k%d='1'") + "/>")).isEqualTo("null");
+        assertThat(problem("xml", "<a>" + "&amp;".repeat(100_001) + "</a>")).isEqualTo("null");
+    }
+
+    @Test
     void anEmptyJsonHasNoValue() {
         assertThat(problem("json", " ")).contains("there is no value");
     }
