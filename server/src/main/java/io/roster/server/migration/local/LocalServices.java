@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -131,6 +132,16 @@ public final class LocalServices {
                 .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
                 .filter(claim -> !MigrationMarks.isCopy(claim.registration().instance()))
                 .map(ClaimView::effective));
+    }
+
+    /** The instances that are listed only because the broken stream of their client may return. */
+    public static Set<InstanceKey> disconnected(List<ClaimView> claims) {
+        return claims.stream()
+                .filter(ClaimView::isNewest)
+                .map(ClaimView::registration)
+                .filter(each -> !each.isLeased() && (each.isAbandoned() || each.isAwaitingReturn()))
+                .map(each -> each.instance().key())
+                .collect(Collectors.toSet());
     }
 
     /** The first instance with each key. */

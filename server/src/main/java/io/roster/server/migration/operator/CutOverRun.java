@@ -18,6 +18,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.Threads;
 import io.roster.server.migration.local.LocalServices;
@@ -346,15 +347,23 @@ final class CutOverRun {
                 places.stream().map(Place::service).distinct().toList()) {
             SourceReader.Details there = isHere ? null : source.reader().details(service);
             List<Instance> theirs = there == null ? List.of() : there.instances();
-            Collection<Instance> all = isHere
-                    ? LocalServices.originals(localServices.claims(service)).values()
-                    : theirs;
+            Collection<Instance> all = isHere ? instancesHere(service) : theirs;
             all.stream()
                     .filter(each -> !MigrationMarks.isCopy(each))
                     .forEach(each -> found.put(new Place(service, each.key()), each));
         }
         found.keySet().retainAll(Set.copyOf(places));
         return found;
+    }
+
+    /** What is left of an earlier connection does not show that a client has arrived. */
+    private Collection<Instance> instancesHere(ServiceName service) {
+        List<ClaimView> claims = localServices.claims(service);
+        Map<InstanceKey, Instance> instances = LocalServices.originals(claims);
+        if (!request.getBack()) {
+            instances.keySet().removeAll(LocalServices.disconnected(claims));
+        }
+        return instances.values();
     }
 
     private long refusals() {

@@ -262,6 +262,12 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         }
         Map<InstanceKey, Instance> ours = LocalServices.originals(claims);
         ours.values().removeIf(each -> !isCopied(each));
+        if (theirs != null) {
+            // Their clients are at the source, so they need a bridge although both sides still list them.
+            LocalServices.disconnected(claims).stream()
+                    .filter(key -> theirs.containsKey(key) && synchronizer.bridgedUntilMs(key) != 0)
+                    .forEach(ours::remove);
+        }
         if (synchronizer.syncsOverrides()
                 && (connection == null || connection.reader().keepsOverrides())) {
             claims.stream()

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.fixture.client.NacosPeer;
 import io.roster.server.fixture.server.Site;
@@ -86,15 +87,34 @@ class MoveClientsTest extends Sites {
         here.deregister("orders", 2, true);
         there.awaitPorts("orders", 1);
 
-        try (InputStream clients = URI.create("http://127.0.0.1:" + there.port() + "/nacos/v2/ns/client/list")
-                .toURL()
-                .openStream()) {
-            assertThat(clients)
-                    .asString(StandardCharsets.UTF_8)
-                    .as("the stand-in lists them, as Nacos does")
-                    .contains("127.0.0.9:2#true", "127.0.0.9:3#true");
-        }
+        assertThat(clientsOf(there))
+                .as("the stand-in lists them, as Nacos does")
+                .contains("127.0.0.9:2#true", "127.0.0.9:3#true");
         assertThat(here.status().getClientsThere()).isZero();
+    }
+
+    @Test
+    void aClientThatHasJustLeftRosterGetsABridgeAndHasNotArrived() throws Exception {
+        Site there = site("there");
+        Site here = site("here", Map.of(Setting.NACOS_GRACE_PERIOD, 300_000));
+        String registration =
+                "{'type':'registerInstance','serviceName':'orders','instance':{'ip':'127.0.0.1','port':%d}}"
+                        .formatted(there.port());
+        ManagedChannel broken = channelTo(here);
+        new NacosPeer(broken, "127.0.0.1").ask("InstanceRequest", registration);
+        broken.shutdownNow();
+        NacosPeer client = connect(there, 1, "naming");
+        client.ask("InstanceRequest", registration);
+        here.mirror(Api.NACOS_2.at(there.port()));
+
+        here.move().sendClients(SendClientsRequest.getDefaultInstance());
+
+        client.awaitPush("ConnectResetRequest");
+        assertThat(clientsOf(there)).as("the replica").contains("127.0.0.1:" + there.port() + "#true");
+        eventually(() -> assertThat(here.status().getSending().getRunning()).isFalse());
+        assertThat(here.status().getSending().getStayed())
+                .as("the client ignores its redirect")
+                .isOne();
     }
 
     @Test
@@ -131,6 +151,14 @@ class MoveClientsTest extends Sites {
         assertThat(here.roster("migrate", "undo", "--since=1h")).contains("Nothing was undone");
     }
 
+    private static String clientsOf(Site source) throws IOException {
+        try (InputStream clients = URI.create("http://127.0.0.1:" + source.port() + "/nacos/v2/ns/client/list")
+                .toURL()
+                .openStream()) {
+            return new String(clients.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     private static void migrate(Site here, Site there, String namespace) {
         here.roster("migrate", "check", Api.NACOS_3.at(there.port()), "--only", namespace);
         here.start(StartMoveRequest.newBuilder());
@@ -162,13 +190,17 @@ class MoveClientsTest extends Sites {
         return peer;
     }
 
-    private NacosPeer connect(Site site, int host, String module) throws InterruptedException {
+    private ManagedChannel channelTo(Site site) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         "127.0.0.1", site.server().grpcPort())
                 .usePlaintext()
                 .build();
         opened((AutoCloseable) channel::shutdownNow);
-        NacosPeer peer = new NacosPeer(channel, "127.0.1." + host, "{'module':'" + module + "'}");
+        return channel;
+    }
+
+    private NacosPeer connect(Site site, int host, String module) throws InterruptedException {
+        NacosPeer peer = new NacosPeer(channelTo(site), "127.0.1." + host, "{'module':'" + module + "'}");
         Lane keepAlive = opened(workers.open(new Purpose("keep-alive", "health checks", 1, 1)));
         var unused = keepAlive.every(2_000, () -> peer.ask("HealthCheckRequest", "{}"));
         return peer;
