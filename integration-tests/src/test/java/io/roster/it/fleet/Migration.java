@@ -108,6 +108,7 @@ final class Migration implements AutoCloseable {
         step("start the consumers", () -> {
             MigratingClients.KINDS.forEach(clients::consume);
             clients.subscribe(nacos);
+            nacos.awaitLeader();
         });
     }
 
@@ -213,8 +214,8 @@ final class Migration implements AutoCloseable {
             migrate("clients --expect " + WINDOW.toMinutes());
             windowEnd = Instant.now().plus(WINDOW);
             clients.virtualIp.pointAt(to.addresses());
-            // They register with their next heartbeat.
-            Uninterruptibles.sleepUninterruptibly(HEARTBEAT_INTERVAL);
+            // They register in Roster with their next heartbeat. For the way back, the guide asks for a longer pause.
+            Uninterruptibles.sleepUninterruptibly(HEARTBEAT_INTERVAL.multipliedBy(to.equals(nacos) ? 3 : 1));
         });
     }
 

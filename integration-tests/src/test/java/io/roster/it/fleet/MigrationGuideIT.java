@@ -36,6 +36,8 @@ class MigrationGuideIT {
     @ParameterizedTest
     @MethodSource("io.roster.it.reference.NacosDownload#given")
     void cluster(NacosDownload download) throws Throwable {
-        new MigrationSetup(download, 3, EXPIRY).run("cluster", run -> new MigrationGuide(run).follow());
+        // In a cluster, overrides depend on the renewal of replicas every 30 s.
+        new MigrationSetup(download, 3, MigrationSetup.DEFAULT_EXPIRY)
+                .run("cluster", run -> new MigrationGuide(run).follow());
     }
 }

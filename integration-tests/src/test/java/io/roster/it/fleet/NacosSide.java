@@ -43,6 +43,19 @@ final class NacosSide implements Side {
         servers.get(0).prepare();
     }
 
+    /**
+     * A new cluster lists instances before each server can store overrides. The hash of an address selects the server,
+     * so consecutive ports reach them all. The service must exist.
+     */
+    void awaitLeader() {
+        for (int port = 1; servers.size() > 1 && port <= servers.size(); port++) {
+            HostAndPort unused = HostAndPort.fromParts("127.0.0.1", port);
+            Wait.untilAsserted(
+                    "the Raft leader of Nacos",
+                    () -> servers.get(0).override(Provider.SERVICE, unused, true, 1, Map.of()));
+        }
+    }
+
     /** Stops all servers gracefully, at the same time. */
     void stopAll() throws Exception {
         servers.forEach(NacosServer::requestStop);
