@@ -15,7 +15,6 @@ import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.JudgingListener;
-import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
 import io.roster.server.security.authentication.ApiToken;
@@ -24,7 +23,6 @@ import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -73,13 +71,14 @@ class ServiceChangesTest extends Sites {
 
     @Test
     void mergedChangesOfInstancesSayWhenTheyBegan() throws IOException {
-        ShiftedClocks clocks = new ShiftedClocks();
-        Site site = opened(new Site(folder, Map.of(), clocks::of));
+        Site site = site("site");
         start(site, "orders", 11, "db");
         Site.eventually(
                 () -> assertThat(changes(site, "orders")).contains("1 added").doesNotContain("since"));
 
-        clocks.skip(Duration.ofSeconds(2));
+        // Lists get the system's time, which a test cannot shift.
+        long laterMs = System.currentTimeMillis() + 1_100;
+        Site.eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(laterMs));
         start(site, "orders", 12, "db");
 
         Site.eventually(() -> assertThat(changes(site, "orders")).contains("2 added, since "));
