@@ -174,8 +174,10 @@ final class OverrideMerge {
     private boolean isOverride(OverrideDraft draft, InstanceSides sides, String field, String value) {
         boolean isCopied = value.equals(draft.copy(field));
         if (sides.hasOriginalThere()) {
+            // A registration here, such as one in its grace period, hides the replica that would show an edit.
+            boolean needsCopy = draft.copy(field) != null || isEdited(field, sides);
             return (field.equals(WEIGHT) && value.equals(NO_WEIGHT))
-                    || (sides.registered().isEmpty() ? sides.isMoving() : draft.copy(field) != null);
+                    || (sides.registered().isEmpty() ? sides.isMoving() : needsCopy);
         }
         return isCopied
                 || (isChanged(field, sides.shown())

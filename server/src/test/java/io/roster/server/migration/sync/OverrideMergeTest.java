@@ -43,6 +43,18 @@ class OverrideMergeTest {
     }
 
     @Test
+    void anEditThereShowsWhileTheClientsFormerRegistrationIsStillHere() {
+        Sides sides = sides(true, Step.WEIGHT_HERE, Step.LANE_HERE);
+        sides.isInGracePeriod = true;
+        sides.take(Step.MOVE, 0);
+
+        sides.take(Step.WEIGHT_THERE, 40);
+        sides.take(Step.LANE_THERE, 41);
+
+        assertThat(sides.both()).containsOnly(sides.meant);
+    }
+
+    @Test
     void bothSidesShowWhatWasSetLast() {
         for (int seed = 0; seed < 500; seed++) {
             Random random = new Random(seed);
@@ -169,6 +181,7 @@ class OverrideMergeTest {
         Instance replica = REGISTERED;
         boolean isHere;
         boolean isDrained;
+        boolean isInGracePeriod;
 
         Sides() {
             nacos.connect(REGISTERED);
@@ -199,7 +212,8 @@ class OverrideMergeTest {
 
         /** A disabled instance has no weight or metadata that a consumer could see. */
         List<Instance> both() {
-            Instance here = drained(stored.values().applyTo(isHere ? REGISTERED : MARK.remove(shown())));
+            Instance here =
+                    drained(stored.values().applyTo(isHere || isInGracePeriod ? REGISTERED : MARK.remove(shown())));
             return Stream.of(here, shown())
                     .map(each -> each.isEnabled() ? MigrationMarks.plain(each) : meant.withEnabled(false))
                     .toList();
@@ -209,7 +223,7 @@ class OverrideMergeTest {
             List<OverrideEdit> edits = List.of();
             for (int round = 0; round < 3; round++) {
                 InstanceSides sides = new InstanceSides(
-                        isHere ? InstanceSides.fields(REGISTERED) : Map.of(),
+                        isHere || isInGracePeriod ? InstanceSides.fields(REGISTERED) : Map.of(),
                         isDrained ? Map.of(OverrideFields.ENABLED, "false") : Map.of(),
                         InstanceSides.fields(shown()),
                         isHere ? InstanceSides.fields(replica) : Map.of(),
