@@ -134,7 +134,7 @@ public final class LocalServices {
                 .map(ClaimView::effective));
     }
 
-    /** The instances that are listed only because the broken stream of their client may return. */
+    /** The instances whose streams are broken. Those at other running members are not recognized. */
     public static Set<InstanceKey> disconnected(List<ClaimView> claims) {
         return claims.stream()
                 .filter(ClaimView::isNewest)

@@ -263,8 +263,11 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         Map<InstanceKey, Instance> ours = LocalServices.originals(claims);
         ours.values().removeIf(each -> !isCopied(each));
         if (theirs != null) {
-            // Their clients are at the source, so they need a bridge although both sides still list them.
-            LocalServices.disconnected(claims).stream()
+            // A stream's registration may be left from an earlier connection, which only its own member knows.
+            // So it must not prevent the bridge of a client that is at the source.
+            claims.stream()
+                    .filter(claim -> claim.isNewest() && !claim.registration().isLeased())
+                    .map(claim -> claim.effective().key())
                     .filter(key -> theirs.containsKey(key) && synchronizer.bridgedUntilMs(key) != 0)
                     .forEach(ours::remove);
         }
