@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -132,16 +131,6 @@ public final class LocalServices {
                 .filter(claim -> claim.isNewest() && !claim.isHiddenByVip())
                 .filter(claim -> !MigrationMarks.isCopy(claim.registration().instance()))
                 .map(ClaimView::effective));
-    }
-
-    /** The instances whose streams are broken. Those at other running members are not recognized. */
-    public static Set<InstanceKey> disconnected(List<ClaimView> claims) {
-        return claims.stream()
-                .filter(ClaimView::isNewest)
-                .map(ClaimView::registration)
-                .filter(each -> !each.isLeased() && (each.isAbandoned() || each.isAwaitingReturn()))
-                .map(each -> each.instance().key())
-                .collect(Collectors.toSet());
     }
 
     /** The first instance with each key. */

@@ -18,7 +18,6 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.Threads;
 import io.roster.server.migration.local.LocalServices;
@@ -304,7 +303,7 @@ final class CutOverRun {
         pause(REFUSALS_MS);
         while (true) {
             long waitedMs = registry.nowMs() - askedMs;
-            arrived.putAll(find(open, !request.getBack()));
+            arrived.putAll(findArrived(open));
             open.removeAll(arrived.keySet());
             if (waitedMs >= STAYED_MS) {
                 open.removeAll(find(open, request.getBack()).keySet());
@@ -347,7 +346,9 @@ final class CutOverRun {
                 places.stream().map(Place::service).distinct().toList()) {
             SourceReader.Details there = isHere ? null : source.reader().details(service);
             List<Instance> theirs = there == null ? List.of() : there.instances();
-            Collection<Instance> all = isHere ? instancesHere(service) : theirs;
+            Collection<Instance> all = isHere
+                    ? LocalServices.originals(localServices.claims(service)).values()
+                    : theirs;
             all.stream()
                     .filter(each -> !MigrationMarks.isCopy(each))
                     .forEach(each -> found.put(new Place(service, each.key()), each));
@@ -356,14 +357,15 @@ final class CutOverRun {
         return found;
     }
 
-    /** What is left of an earlier connection does not show that a client has arrived. */
-    private Collection<Instance> instancesHere(ServiceName service) {
-        List<ClaimView> claims = localServices.claims(service);
-        Map<InstanceKey, Instance> instances = LocalServices.originals(claims);
-        if (!request.getBack()) {
-            instances.keySet().removeAll(LocalServices.disconnected(claims));
+    private Map<Place, Instance> findArrived(Set<Place> awaited) throws IOException {
+        Map<Place, Instance> found = find(awaited, !request.getBack());
+        if (!request.getBack() && !found.isEmpty()) {
+            // A registration may be left from a broken stream, which only its own member knows.
+            Set<Place> connected = new HashSet<>();
+            clientsHere(shared).forEach(client -> connected.addAll(places(client)));
+            found.keySet().retainAll(connected);
         }
-        return instances.values();
+        return found;
     }
 
     private long refusals() {

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.StartMoveRequest;
+import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.NacosPeer;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which clients a migration counts, names and redirects. */
 @Tag("migration")
@@ -93,14 +96,19 @@ class MoveClientsTest extends Sites {
         assertThat(here.status().getClientsThere()).isZero();
     }
 
-    @Test
-    void aClientThatHasJustLeftRosterGetsABridgeAndHasNotArrived() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientThatHasJustLeftRosterGetsABridgeAndHasNotArrived(boolean wasAtAnotherMember) throws Exception {
         Site there = site("there");
-        Site here = site("here", Map.of(Setting.NACOS_GRACE_PERIOD, 300_000));
+        Map<Setting, Object> settings = Map.of(Setting.NACOS_GRACE_PERIOD, 300_000);
+        List<Site> members = wasAtAnotherMember
+                ? cluster(List.of(Ports.free(), Ports.free()), settings)
+                : List.of(site("here", settings));
+        Site here = members.get(0);
         String registration =
                 "{'type':'registerInstance','serviceName':'orders','instance':{'ip':'127.0.0.1','port':%d}}"
                         .formatted(there.port());
-        ManagedChannel broken = channelTo(here);
+        ManagedChannel broken = channelTo(members.get(members.size() - 1));
         new NacosPeer(broken, "127.0.0.1").ask("InstanceRequest", registration);
         broken.shutdownNow();
         NacosPeer client = connect(there, 1, "naming");
