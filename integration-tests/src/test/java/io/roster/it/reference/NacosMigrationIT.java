@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -218,7 +219,17 @@ class NacosMigrationIT {
 
     /** All but those for the replicas of the application. */
     private List<String> durableWrites() throws Exception {
-        return nacos.writes().stream().filter(line -> !line.contains("orders")).toList();
+        if (!nacos.hasGrpc()) {
+            return nacos.writes();
+        }
+        // The access log lacks the form of a registration or heartbeat, and thus its service.
+        List<String> registrations = nacos.persistentRegistrations();
+        assertThat(registrations).isNotEmpty();
+        return Stream.concat(
+                        nacos.writes().stream()
+                                .filter(line -> !line.matches(".*(orders|POST \\S*/ns/instance |/instance/beat).*")),
+                        registrations.stream())
+                .toList();
     }
 
     private void awaitEqual() {

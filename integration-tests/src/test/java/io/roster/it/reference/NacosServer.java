@@ -235,17 +235,29 @@ public final class NacosServer implements AutoCloseable {
 
     /** The requests in the access log that may change something. */
     List<String> writes() throws IOException {
+        return log("access_log")
+                .filter(line -> !line.matches(".*\"(GET |POST \\S*/(login|listener)).*"))
+                .toList();
+    }
+
+    /** One log line for each registration of a persistent instance, since Nacos 2. */
+    List<String> persistentRegistrations() throws IOException {
+        return log("naming-server.log")
+                .filter(line -> line.contains("Client change for service") && line.endsWith("#false"))
+                .sorted()
+                .toList();
+    }
+
+    private Stream<String> log(String prefix) throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> files = Files.walk(home.resolve("logs"))) {
-            for (Path file : files.filter(each -> each.getFileName().toString().startsWith("access_log"))
+            for (Path file : files.filter(each -> each.getFileName().toString().startsWith(prefix))
                     .sorted()
                     .toList()) {
                 lines.addAll(Files.readAllLines(file));
             }
         }
-        return lines.stream()
-                .filter(line -> !line.matches(".*\"(GET |POST \\S*/(login|listener)).*"))
-                .toList();
+        return lines.stream();
     }
 
     @Override
