@@ -159,6 +159,7 @@ class DamagedContentsTest extends Sites {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(data.resolve("configs").toString());
         assertThat(data.toFile().list())
-                .containsExactlyInAnyOrder("audit", "configs", "durable", "registry.clock", "registry.log-id");
+                .containsExactlyInAnyOrder(
+                        "audit", "configs", "durable", "registry.clock", "registry.lock", "registry.log-id");
     }
 }
