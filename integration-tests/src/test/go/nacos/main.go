@@ -18,6 +18,9 @@ import (
 
 const group = "DEFAULT_GROUP"
 
+// The garbage collector closes a listener that has no reference.
+var listeners []net.Listener
+
 func main() {
 	var servers []serverConfig
 	for address := range strings.SplitSeq(os.Args[1], ",") {
@@ -33,7 +36,8 @@ func main() {
 	// Each takes a name and up to two values.
 	commands := map[string]func(name, value, weight string) (string, error){
 		"open": func(port, _, _ string) (string, error) {
-			_, err := net.Listen("tcp", "127.0.0.1:"+port)
+			listener, err := net.Listen("tcp", "127.0.0.1:"+port)
+			listeners = append(listeners, listener)
 			return "", err
 		},
 		"register": func(service, port, weight string) (string, error) {
