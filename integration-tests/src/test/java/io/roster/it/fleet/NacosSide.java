@@ -41,6 +41,9 @@ final class NacosSide implements Side {
         }
         servers.forEach(NacosSide::awaitReady);
         servers.get(0).prepare();
+        if (servers.size() > 1) {
+            servers.forEach(NacosServer::awaitFirstSnapshot);
+        }
     }
 
     /**

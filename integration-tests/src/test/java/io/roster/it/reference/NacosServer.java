@@ -124,6 +124,16 @@ public final class NacosServer implements AutoCloseable {
                                 line.contains((isVersion3 ? "Server API" : "Nacos") + " started successfully")));
     }
 
+    /**
+     * A member of a new cluster may load its first snapshot from a peer 30 s after its start. It serves clients before
+     * that, and the snapshot overwrites their latest registrations.
+     */
+    public void awaitFirstSnapshot() {
+        Wait.until(
+                "the first snapshot of Nacos",
+                () -> log("protocol-distro").anyMatch(line -> line.contains("load snapshot data success")));
+    }
+
     /** Sends the signal of its shutdown script. */
     public void requestStop() {
         process().stop();
