@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -29,20 +30,27 @@ final class YamlSubstitution {
     static void write(String content, UnaryOperator<String> decrypt, Rewriter out) throws IOException {
         int copiedChars = 0;
         int copiedCodePoints = 0;
+        YamlIndentation indentation = new YamlIndentation(content);
         try {
             for (Iterator<Event> events = new YamlEvents(content); events.hasNext(); ) {
-                if (events.next() instanceof ScalarEvent scalar && SealedValues.occurIn(scalar.getValue())) {
+                Event event = events.next();
+                if (event instanceof ScalarEvent scalar && SealedValues.occurIn(scalar.getValue())) {
+                    Mark mark = scalar.getStartMark().orElseThrow();
                     // The parser counts code points.
-                    int from = scalar.getStartMark().orElseThrow().getIndex();
+                    int from = mark.getIndex();
                     int to = scalar.getEndMark().orElseThrow().getIndex();
                     int start = content.offsetByCodePoints(copiedChars, from - copiedCodePoints);
-                    out.copy(content, copiedChars, start);
+                    if (isBlock(scalar) && beginsLine(content, start)) {
+                        out.copy(content, copiedChars, start - mark.getColumn());
+                        out.write(indentation.before(mark, start));
+                    } else {
+                        out.copy(content, copiedChars, start);
+                    }
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
-                    // The parser lets a block begin in the column of its key, but not a quoted scalar.
-                    out.write(isBlock(scalar) && beginsLine(content, start) ? " " : "");
                     writeQuoted(scalar, CharBuffer.wrap(content, start, copiedChars), decrypt, out);
                 }
+                indentation.advancePast(event);
             }
         } catch (YamlEngineException mistake) {
             throw new IllegalArgumentException(ConfigSyntax.placeIn(ConfigSyntax.problem(mistake))

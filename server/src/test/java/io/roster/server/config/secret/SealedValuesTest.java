@@ -152,6 +152,10 @@ class SealedValuesTest {
                 arguments("a.yaml", "a: |\n  §", "b", "a: \"b\"\n"),
                 arguments("a.yaml", "a: |\r  §\rc: 1", "b", "a: \"b\\n\"\nc: 1"),
                 arguments("a.yaml", "a:\n|\n  §", "b", "a:\n \"b\"\n"),
+                arguments("a.yaml", "? a\n|\n  §", "b", "? a\n: \"b\"\n"),
+                arguments("a.yaml", "?  a:\n  |\n    §", "b", "?  a:\n: \"b\"\n"),
+                arguments("a.yaml", "- ? a # 😀:\n  >\n    §", "b", "- ? a # 😀:\n  : \"b\"\n"),
+                arguments("a.yaml", "?\n- a\n:\n|\n  §", "b", "?\n- a\n:\n \"b\"\n"),
                 arguments("a.env", "A=§", "$1\\", "A=$1\\"));
     }
 

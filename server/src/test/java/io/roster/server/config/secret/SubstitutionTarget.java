@@ -43,6 +43,7 @@ public final class SubstitutionTarget implements FuzzTarget {
                 "\2" + plain
                         + "a: $ # $\nb: 'x$'\nc: |\n  $\n  y\nd: [\"$\", &e $, *e]\nf: >- # c\n  $\n---\n- !!str $\n",
                 "\2" + plain + "a:\n  b:\n  |\n    $\n",
+                "\2" + plain + "? a\n|\n  $\n?  b:\n  |\n    $\n",
                 "\3" + plain + "a=$\n# $\nb : x\\\n  $\nc[]=$,$\n",
                 "\4" + plain + "<?p $?><a b=\"$\" c='$'>$<!-- $ --><d><![CDATA[<$\r\n]]></d>&amp;</a>",
                 "\5" + plain + "$\nb",
