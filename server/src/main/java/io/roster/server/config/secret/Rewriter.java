@@ -20,6 +20,7 @@ final class Rewriter {
 
     private final Writer out;
     private final Matcher value = SealedValues.VALUE.matcher("");
+    private long length;
 
     /** How the text between sealed values is written. */
     enum Rest {
@@ -30,7 +31,24 @@ final class Rewriter {
     }
 
     Rewriter(Writer out) {
-        this.out = new BufferedWriter(out, PIECE_CHARS);
+        this.out = new BufferedWriter(out, PIECE_CHARS) {
+            @Override
+            public void write(int character) throws IOException {
+                super.write(character);
+                length++;
+            }
+
+            @Override
+            public void write(String text, int offset, int count) throws IOException {
+                super.write(text, offset, count);
+                length += count;
+            }
+        };
+    }
+
+    /** The number of chars written so far. */
+    long length() {
+        return length;
     }
 
     void write(String text) throws IOException {

@@ -31,9 +31,11 @@ final class YamlSubstitution {
         int copiedChars = 0;
         int copiedCodePoints = 0;
         YamlIndentation indentation = new YamlIndentation(content);
+        YamlKeyLimit keyLimit = new YamlKeyLimit(content);
         try {
             for (Iterator<Event> events = new YamlEvents(content); events.hasNext(); ) {
                 Event event = events.next();
+                long growth = 0;
                 if (event instanceof ScalarEvent scalar && SealedValues.occurIn(scalar.getValue())) {
                     Mark mark = scalar.getStartMark().orElseThrow();
                     // The parser counts code points.
@@ -48,9 +50,12 @@ final class YamlSubstitution {
                     }
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
+                    long lengthBefore = out.length();
                     writeQuoted(scalar, CharBuffer.wrap(content, start, copiedChars), decrypt, out);
+                    growth = out.length() - lengthBefore - (to - from);
                 }
                 indentation.advancePast(event);
+                keyLimit.advancePast(event, growth);
             }
         } catch (YamlEngineException mistake) {
             throw new IllegalArgumentException(ConfigSyntax.placeIn(ConfigSyntax.problem(mistake))

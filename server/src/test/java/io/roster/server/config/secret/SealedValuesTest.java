@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** In the templates, § is a sealed value, and ¶ is one in a comment. */
 class SealedValuesTest {
@@ -164,6 +166,29 @@ class SealedValuesTest {
     void theNameGivesTheFormatOfText(String name, String template, String plain, String expected) {
         assertThat(SealedValues.open(fill(template), "text", name, value -> plain))
                 .isEqualTo(fill(expected));
+    }
+
+    static Stream<Arguments> longestKeys() {
+        return Stream.of(
+                arguments("§: a", 1_022),
+                arguments("😀: §\n§ä  : §", 1_014),
+                arguments("a: {§: b}", 1_022),
+                arguments("[§, §]: a", 508));
+    }
+
+    @ParameterizedTest
+    @MethodSource("longestKeys")
+    void aYamlKeyIsRejectedOnlyIfItBecomesTooLongToParse(String template, int length) {
+        String plain = "x".repeat(length);
+        String opened = SealedValues.open(fill(template), "yaml", "app", value -> plain);
+        Parse parser = new Parse(LoadSettings.builder().build());
+
+        assertThat(Lists.newArrayList(parser.parseString(opened))).asString().contains(plain);
+        assertThatExceptionOfType(YamlEngineException.class)
+                .isThrownBy(() -> Lists.newArrayList(parser.parseString(opened.replace(plain, plain + 'x'))));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SealedValues.open(fill(template), "yaml", "app", value -> plain + 'x'))
+                .withMessageContaining("makes a key too long");
     }
 
     static Stream<Arguments> misplaced() {
