@@ -171,6 +171,8 @@ class SealedValuesTest {
     static Stream<Arguments> longestKeys() {
         return Stream.of(
                 arguments("§: a", 1_022),
+                arguments("? § : a", 1_021),
+                arguments("{a: b, # c?\n §: d}", 1_022),
                 arguments("😀: §\n§ä  : §", 1_014),
                 arguments("a: {§: b}", 1_022),
                 arguments("[§, §]: a", 508));
@@ -189,6 +191,20 @@ class SealedValuesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SealedValues.open(fill(template), "yaml", "app", value -> plain + 'x'))
                 .withMessageContaining("makes a key too long");
+    }
+
+    static Stream<String> placesWithoutALimit() {
+        return Stream.of("a: §", "? §\n: a", "{? § : a}", "[? § : a]", "{😀: b, ? # c\n [§] : d}");
+    }
+
+    @ParameterizedTest
+    @MethodSource("placesWithoutALimit")
+    void yamlValuesAndExplicitKeysMayBeLong(String template) {
+        String plain = "x".repeat(2_000);
+        String opened = SealedValues.open(fill(template), "yaml", "app", value -> plain);
+        Parse parser = new Parse(LoadSettings.builder().build());
+
+        assertThat(Lists.newArrayList(parser.parseString(opened))).asString().contains(plain);
     }
 
     static Stream<Arguments> misplaced() {
