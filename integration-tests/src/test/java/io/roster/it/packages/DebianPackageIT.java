@@ -178,8 +178,12 @@ class DebianPackageIT {
             Packages.Result start = asRoot("chown -R root $DATA/durable; " + unitCommand());
 
             assertThat(start.exitCode()).isOne();
-            assertThat(start.output())
-                    .hasLineCount(1)
+            // Access control starts before the data directory is opened, and logs these two lines.
+            assertThat(start.output().lines())
+                    .filteredOn(
+                            line -> !line.contains("authentication without TLS") && !line.contains("loaded 1 users"))
+                    .singleElement()
+                    .asString()
                     .contains(
                             server.data(0) + "/durable: permission denied",
                             "chown -R " + Files.getOwner(server.data(0)).getName());
