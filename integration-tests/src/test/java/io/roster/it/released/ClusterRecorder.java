@@ -63,6 +63,7 @@ final class ClusterRecorder {
                 failARollout(operator, canary);
                 startARollout(operator, canary);
                 operator.require("roster.v1.Operator/AddMember {member:'" + RecordedCluster.ADDED_MEMBER + "'}");
+                fillTheJournalOfReplicas(operator, cluster.data(1));
                 for (int member = 0; member < cluster.servers().size(); member++) {
                     RosterProcess.awaitSavedState(cluster.data(member));
                 }
@@ -140,6 +141,17 @@ final class ClusterRecorder {
                         () -> operator.require("roster.v1.Config/GetRollout {key:{dataId:'pool.yaml'}}"),
                         status -> status.path("healthyMs").asLong() > 0);
         facts.setProperty("chosen", rollout.required("chosen").toString());
+    }
+
+    /** One instance is saved and then removed, and another one is added. */
+    private static void fillTheJournalOfReplicas(TextClient operator, Path otherMember) throws Exception {
+        operator.require(CrashRecorder.registration("127.0.0.88", 1));
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> RosterProcess.savedRegistrations(otherMember).contains("127.0.0.88"));
+        operator.require(CrashRecorder.deregistration("127.0.0.88"));
+        operator.require(CrashRecorder.registration("127.0.0.89", 2));
+        await().atMost(Timeouts.PROCESS)
+                .until(() -> CrashRecorder.isIn("127.0.0.89", otherMember.resolve("registry.others.journal")));
     }
 
     private void downloadBackup(RosterProcess server) throws InterruptedException {

@@ -179,6 +179,13 @@ class RecordReleaseIT {
         zip(members, RecordedCluster.ARCHIVE);
     }
 
+    @Test
+    void crash() throws Exception {
+        Path data = temporary.resolve("data");
+        new CrashRecorder(new ReleasedState(folder), data).record();
+        zip(data, CrashRecorder.ARCHIVE);
+    }
+
     /** Keys need a users file, and the other requests have no token. So the server has a run of its own for this. */
     private void publishASealedValue(Path data) throws Exception {
         Path users = Files.copy(next.resolve(ReleasedState.USERS), folder.resolve(ReleasedState.USERS));

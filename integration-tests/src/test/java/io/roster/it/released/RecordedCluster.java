@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /**
@@ -36,27 +36,27 @@ final class RecordedCluster implements AutoCloseable {
     static final String ADDED_MEMBER = "member-3.test:7848";
 
     private final Path folder;
-    private final List<RosterProcess> servers = new CopyOnWriteArrayList<>();
+    private final String network;
+    private final Map<Integer, RosterProcess> servers = new ConcurrentSkipListMap<>();
     private final List<TextClient> clients = new ArrayList<>();
 
     /** @param folder holds the users file and the data directories */
     RecordedCluster(Path folder) {
         this.folder = folder;
+        int unique = RosterProcess.freePorts();
+        this.network = "127." + unique / 256 + '.' + unique % 256 + '.';
     }
 
     /** Returns when each member has confirmed its data with a quorum. */
     void start(ReleasedState state, Map<String, String> variables) throws IOException {
-        int unique = RosterProcess.freePorts();
-        String network = "127." + unique / 256 + '.' + unique % 256 + '.';
         Map<String, String> environment = new HashMap<>(variables);
-        environment.putAll(RosterProcess.withHosts(writeHosts(network)));
-        List<CompletableFuture<Boolean>> starts = IntStream.range(0, MEMBERS.size())
+        environment.putAll(RosterProcess.withHosts(writeHosts()));
+        List<CompletableFuture<RosterProcess>> starts = IntStream.range(0, MEMBERS.size())
                 .mapToObj(member -> CompletableFuture.supplyAsync(
-                        () -> servers.add(startMember(member, network + (member + 1), environment)),
-                        task -> new Thread(task).start()))
+                        () -> startMember(member, environment), task -> new Thread(task).start()))
                 .toList();
         CompletableFuture.allOf(starts.toArray(CompletableFuture<?>[]::new)).join();
-        for (RosterProcess server : servers) {
+        for (RosterProcess server : servers()) {
             TextClient client = new TextClient(server.port(), server.grpcPort(), state.messages());
             client.useToken(ReleasedState.TOKEN);
             clients.add(client);
@@ -64,7 +64,11 @@ final class RecordedCluster implements AutoCloseable {
         }
     }
 
-    private Path writeHosts(String network) throws IOException {
+    RosterProcess startAlone(int member) throws IOException {
+        return startMember(member, RosterProcess.withHosts(writeHosts()));
+    }
+
+    private Path writeHosts() throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("127.0.0.1 localhost " + InetAddress.getLocalHost().getHostName());
         for (int member = 0; member <= MEMBERS.size(); member++) {
@@ -73,8 +77,8 @@ final class RecordedCluster implements AutoCloseable {
         return Files.write(folder.resolveSibling("hosts"), lines);
     }
 
-    private RosterProcess startMember(int member, String address, Map<String, String> environment) {
-        return RosterProcess.startOn(
+    private RosterProcess startMember(int member, Map<String, String> environment) {
+        RosterProcess server = RosterProcess.startOn(
                 RosterProcess.freePorts(),
                 environment,
                 "--data-dir=" + data(member),
@@ -83,18 +87,20 @@ final class RecordedCluster implements AutoCloseable {
                 "--token-lifetime=24h",
                 "--eureka-namespace=public",
                 "--cluster-members=" + String.join(",", MEMBERS),
-                "--cluster-bind=" + address,
+                "--cluster-bind=" + network + (member + 1),
                 "--cluster-port=7848",
                 "--cluster-advertise=127.0.0.1");
+        servers.put(member, server);
+        return server;
     }
 
     Path data(int member) {
         return folder.resolve("member-" + member);
     }
 
-    /** In the order in which they have started. */
+    /** In the order of the members. */
     List<RosterProcess> servers() {
-        return servers;
+        return List.copyOf(servers.values());
     }
 
     /** An operator's client for each of the {@link #servers}. */
@@ -105,6 +111,6 @@ final class RecordedCluster implements AutoCloseable {
     @Override
     public void close() {
         clients.forEach(TextClient::close);
-        servers.forEach(RosterProcess::close);
+        servers.values().forEach(RosterProcess::close);
     }
 }
