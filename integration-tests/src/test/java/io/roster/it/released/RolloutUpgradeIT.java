@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.server.ServerProgram;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,11 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rollouts to two applications begin with the servers and the SDK of 0.6. The servers are replaced one by one. */
+/** Rollouts to two applications begin with the servers and the SDK of the previous release. The servers are replaced one by one. */
 @Tag("upgrade")
 class RolloutUpgradeIT {
 
-    private static final ReleasedState RELEASE = ReleasedState.of("0.6");
+    private static final ReleasedState RELEASE = ReleasedState.of(ServerProgram.PREVIOUS_RELEASE);
 
     /** The two configurations of a {@link ListeningProgram}. */
     private static final String PROMOTED = "app";

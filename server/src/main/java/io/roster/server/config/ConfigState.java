@@ -275,17 +275,6 @@ public final class ConfigState {
         return reserved;
     }
 
-    /** For a cluster that cannot apply a budget yet: throws RESOURCE_EXHAUSTED if old versions leave no memory. */
-    public void checkWithoutBudget(ConfigCommand command, HistoryLimits ofCommand) {
-        long growth = ConfigGrowth.of(this, command, ofCommand, entry -> entry).bytes();
-        if (growth > 0 && heldBytes() + growth > memory.max()) {
-            throw RegistryException.exhausted(
-                    "bytes of attributes, rules and history of configurations",
-                    memory.max(),
-                    "finish the upgrade of all members, or raise max-held-bytes");
-        }
-    }
-
     /**
      * Applies a command.
      *

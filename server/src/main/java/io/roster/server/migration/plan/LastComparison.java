@@ -49,9 +49,7 @@ public final class LastComparison {
             reachingBefore = reaching.size();
             takenOverMs = reaching.size() < members.all().size() ? nowMs + TAKEOVER_MS : nowMs;
         }
-        // Older members give only their status.
-        if (reaching.stream()
-                .allMatch(each -> each.getHasAllData() || each.getStatus().hasEqualMs())) {
+        if (reaching.stream().allMatch(MoveAnswer::getHasAllData)) {
             outdatedMs = Long.MAX_VALUE;
             return reaching.isEmpty() || nowMs < takenOverMs ? Optional.empty() : Optional.of(true);
         }

@@ -145,7 +145,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 commands,
                 waiting,
                 disk);
-        this.budget = new HistoryBudget(configHistory.budget(), applier::state, commands);
+        this.budget = new HistoryBudget(configHistory.budget(), applier::state);
         this.reserve =
                 new DiskReserve(disk, applier, commands, budget, () -> write(new ConfigCommand.Batch(List.of()), 0));
         this.log = new LocalLog(disk.directory(), isOnDisk, opener, commands, applier, waiting);
@@ -341,11 +341,10 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private CompletableFuture<Long> write(ConfigCommand command, long requestKey) {
         HistoryLimits aged = configHistory.droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);
-        HistoryLimits limits = configs().mayDropDeleted(command) ? aged.keepingDeleted() : aged;
+        HistoryLimits limits = budget.addTo(configs().mayDropDeleted(command) ? aged.keepingDeleted() : aged);
 
         Budget.Reservation reserved;
         try {
-            limits = budget.addTo(limits, command);
             reserved = configs().reserve(command, limits);
         } catch (RegistryException refusal) {
             return CompletableFuture.failedFuture(refusal);

@@ -2,14 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import io.roster.proto.storage.v1.StoredConfigCommand;
-import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.OldVersions;
 import io.roster.server.outcome.Problem;
-import io.roster.server.storage.format.FormatVersions;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +24,6 @@ final class HistoryBudget {
 
     private final @Nullable HistorySize configured;
     private final Supplier<DurableState> state;
-    private final ReopeningLog commands;
 
     /** What the smallest disk has for configurations. */
     private volatile long diskBytes = Long.MAX_VALUE;
@@ -39,10 +35,9 @@ final class HistoryBudget {
     private OldVersions.Drops seen = OldVersions.Drops.NONE;
     private long quietSeconds;
 
-    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state, ReopeningLog commands) {
+    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state) {
         this.configured = configured;
         this.state = state;
-        this.commands = commands;
     }
 
     void onDiskMeasured(long forConfigs) {
@@ -65,26 +60,21 @@ final class HistoryBudget {
     /**
      * The limits with the budget. It is left out while it is far away, so that the command needs no newer format than
      * its effect does.
-     *
-     * @throws io.roster.server.outcome.RegistryException if the memory is full and a member cannot apply a budget
      */
-    HistoryLimits addTo(HistoryLimits limits, ConfigCommand command) {
+    HistoryLimits addTo(HistoryLimits limits) {
         ConfigState configs = state.get().configs();
         HistorySize budget = of(configs);
         if (configured == null
                 && !configs.oldVersions().size().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
             return limits;
-        } else if (isKnownToAll()) {
-            return limits.withBudget(budget);
         }
-        configs.checkWithoutBudget(command, limits);
-        return limits.withBudget(null);
+        return limits.withBudget(budget);
     }
 
     /** Whether any command about configurations would drop versions now. */
     boolean isExceeded() {
         ConfigState configs = state.get().configs();
-        return configs.oldVersions().size().exceeds(of(configs)) && isKnownToAll();
+        return configs.oldVersions().size().exceeds(of(configs));
     }
 
     private HistorySize of(ConfigState configs) {
@@ -96,14 +86,6 @@ final class HistoryBudget {
         return configured == null
                 ? new HistorySize(memory, disk)
                 : new HistorySize(Math.min(memory, configured.memory()), Math.min(disk, configured.disk()));
-    }
-
-    private boolean isKnownToAll() {
-        CommandLog log = commands.lastOpened();
-        return log != null
-                && log.clusterVersion()
-                        >= FormatVersions.KNOWN.of(StoredConfigCommand.getDescriptor()
-                                .findFieldByNumber(StoredConfigCommand.BUDGET_FIELD_NUMBER));
     }
 
     void onSecond() {

@@ -125,7 +125,7 @@ class ApplicationShareTest {
         assertThat(site.reached()).containsExactly(site.clients.get(1));
     }
 
-    /** A member of release 0.6 chooses all applications, and would choose them again at each check. */
+    /** A stored rollout of release 0.6 has chosen all applications. */
     @Test
     void placesBeyondTheShareAreKept() {
         launchServices(3);

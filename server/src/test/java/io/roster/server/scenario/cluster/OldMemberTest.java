@@ -44,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class OldMemberTest {
 
-    private static final int RELEASE_0_5 = 4;
     private static final int RELEASE_0_6 = 5;
+    private static final int RELEASE_0_7 = 6;
 
     @TempDir
     private Path folder;
@@ -62,32 +62,32 @@ class OldMemberTest {
 
     @Test
     void aServerDoesNotStartWhileTheUpgradeToThePreviousReleaseIsIncomplete() throws IOException {
-        startMember(1, new AtomicInteger(RELEASE_0_6));
-        startMember(2, new AtomicInteger(RELEASE_0_5));
+        startMember(1, new AtomicInteger(RELEASE_0_7));
+        startMember(2, new AtomicInteger(RELEASE_0_6));
 
         assertThatThrownBy(this::start)
                 .hasMessageContainingAll(
                         name(2) + " is rejected",
-                        "Upgrade all servers to 0.6 first",
+                        "Upgrade all servers to 0.7 first",
                         "stop all servers and upgrade them together");
     }
 
     @Test
     void theOpenStreamOfAMemberEndsWhenItReportsAnOldVersion() throws Exception {
-        AtomicInteger version = new AtomicInteger(RELEASE_0_6);
+        AtomicInteger version = new AtomicInteger(RELEASE_0_7);
         startMember(2, version);
         start();
         Stream accepted = followAs(2);
         accepted.started().get();
 
-        version.set(RELEASE_0_5);
+        version.set(RELEASE_0_6);
 
         assertThat(accepted.ended().get().getDescription()).startsWith(name(2) + " is rejected");
         Stream next = followAs(2);
         assertThat(next.ended().get().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(next.started()).isCompletedExceptionally();
 
-        version.set(RELEASE_0_6);
+        version.set(RELEASE_0_7);
 
         eventually(() -> followAs(2)
                 .started()

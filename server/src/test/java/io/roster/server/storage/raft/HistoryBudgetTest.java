@@ -46,7 +46,6 @@ class HistoryBudgetTest {
     private Path folder;
 
     private volatile long diskSize = 1L << 40;
-    private volatile int versionOfCluster = 6;
     private volatile List<Long> otherDisks = List.of();
     private @Nullable DurableStore opened;
     private volatile @Nullable CommandLog log;
@@ -72,20 +71,6 @@ class HistoryBudgetTest {
         assertThat(versions("orders")).isEqualTo(3);
         assertThat(problemsAfter(1)).singleElement().asString().contains("CONFIG_HISTORY", "max-held-bytes");
         assertThat(problemsAfter(3_600)).isEmpty();
-    }
-
-    @Test
-    void theBudgetBeginsWhenAllMembersKnowIt() throws IOException {
-        versionOfCluster = 5;
-        open(10_000, (directory, applier) -> new MemberLog(applier));
-        assertThatThrownBy(() -> IntStream.range(0, 99).forEach(i -> publish("a", 3)))
-                .hasMessageContaining("finish the upgrade");
-        assertThat(versions("a")).isEqualTo(49);
-
-        versionOfCluster = 6;
-        publish("a", 3);
-
-        assertThat(versions("a")).isBetween(45, 49);
     }
 
     @Test
@@ -246,13 +231,7 @@ class HistoryBudgetTest {
 
         @Override
         public CompletableFuture<Void> append(byte[] command) {
-            assertThat(CommandBytes.version(command)).isLessThanOrEqualTo(versionOfCluster);
             return entries.append(command);
-        }
-
-        @Override
-        public int clusterVersion() {
-            return versionOfCluster;
         }
 
         @Override

@@ -59,10 +59,10 @@ final class Commands implements CommandLog.Applier {
         }
     }
 
-    /** A command that begins with {@code new} needs version 6. */
+    /** A command that begins with {@code new} needs version 7. */
     @Override
     public int version(byte[] command) {
-        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 6 : 1;
+        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 7 : 1;
     }
 
     @Override

@@ -37,7 +37,7 @@ class MixedVersionsTest {
     @TempDir
     private Path folder;
 
-    /** The servers that can apply version 6. */
+    /** The servers that can apply version 7. */
     private final Set<Member> updated = ConcurrentHashMap.newKeySet();
 
     private ConnectedLogs logs;
@@ -59,7 +59,7 @@ class MixedVersionsTest {
         LogAnswer.Builder changed = answer.toBuilder();
         if (answer.hasStatus()) {
 
-            changed.getStatusBuilder().setVersion(updated.contains(of) ? 6 : 5);
+            changed.getStatusBuilder().setVersion(updated.contains(of) ? 7 : 6);
         }
         return changed.build();
     }
