@@ -51,6 +51,12 @@ public record ResourceLimits(
     /** With this, requests use at most a quarter of a limit of direct memory. */
     private static final int HEAP_PER_DIRECT_BYTE = 4;
 
+    /** Each event loop has limits of its own for waiting commands, tombstones and unsaved changes. */
+    private static final long HEAP_PER_LOOP = 128L << 20;
+
+    /** Each loop also has shares of the heap: 0.5 % for its recent changes, and 3 % for the list that it encodes. */
+    private static final int MAX_DEFAULT_LOOPS = 16;
+
     /** Computes the limits; a configured value of 0 stands for a share of {@code files} or {@code heapBytes}. */
     static ResourceLimits of(
             int maxConnections,
@@ -82,6 +88,13 @@ public record ResourceLimits(
     private static long ofResponses(long heapBytes) {
         long direct = maxDirectBytes();
         return Math.min(heapBytes / PART_OF_RESPONSES, direct > 0 ? direct / DIRECT_PART_OF_RESPONSES : Long.MAX_VALUE);
+    }
+
+    /** The default number of event loops. A container without a CPU limit sees all processors of its machine. */
+    static int eventLoops(int processors, long heapBytes) {
+        // Some collectors report a few percent less than the configured heap.
+        long ofHeap = (heapBytes + HEAP_PER_LOOP / 4) / HEAP_PER_LOOP;
+        return (int) Math.max(1, Math.min(Math.min(processors / 2, ofHeap), MAX_DEFAULT_LOOPS));
     }
 
     /** How many connections to instances may be open at once. */

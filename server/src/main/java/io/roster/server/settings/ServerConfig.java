@@ -183,6 +183,7 @@ public final class ServerConfig {
         shown.put(
                 Setting.REGISTRY_BYTES_PER_CLIENT.key(),
                 String.valueOf(limits.memory().clientBytes()));
+        shown.put(Setting.EVENT_LOOPS.key(), String.valueOf(eventLoops()));
         shown.put(Setting.MAX_HELD_BYTES.key(), String.valueOf(heldBytes()));
         shown.put(Setting.MAX_METADATA_LENGTH.key(), String.valueOf(limits.metadataLength()));
         shown.put(
@@ -218,7 +219,9 @@ public final class ServerConfig {
 
     public int eventLoops() {
         int count = (int) values.number(Setting.EVENT_LOOPS);
-        return count > 0 ? count : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        return count > 0
+                ? count
+                : ResourceLimits.eventLoops(Runtime.getRuntime().availableProcessors(), ResourceLimits.heapBytes());
     }
 
     public DnsSetup dns() {

@@ -99,7 +99,7 @@ public enum Setting {
             Group.SERVER,
             "0",
             ValueType.number("COUNT", 0, 1_024),
-            "Number of event loops. 0: one for every two processors.",
+            "Number of event loops. 0: one for every two processors, but at most 16, and at most one for every 128 MiB of heap.",
             "loops"),
     SHUTDOWN_GRACE(
             Group.SERVER,

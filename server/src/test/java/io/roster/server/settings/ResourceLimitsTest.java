@@ -27,6 +27,17 @@ class ResourceLimitsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1,4096,1", "2,4096,1", "8,4096,4", "96,614,5", "96,495,4", "96,256,2", "96,64,1", "96,32768,16"})
+    void theDefaultNumberOfLoopsFitsTheProcessorsAndTheHeap(int processors, long heapMib, int loops) {
+        assertThat(ResourceLimits.eventLoops(processors, heapMib << 20)).isEqualTo(loops);
+    }
+
+    @Test
+    void aChosenNumberOfLoopsHasNoSuchBound() {
+        assertThat(defaults.with(Setting.EVENT_LOOPS, 48).eventLoops()).isEqualTo(48);
+    }
+
+    @ParameterizedTest
     @CsvSource({"64,4", "128,21", "256,64", "616,154"})
     void requestsGetLessOfASmallHeap(long heapMib, long requestMib) {
         assertThat(defaults.resourceLimits(1_000, heapMib << 20).partialMessageBytes() >> 20)
