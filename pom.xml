@@ -94,7 +94,9 @@ SPDX-License-Identifier: Apache-2.0
     <test.heap>1g</test.heap>
     <!-- Tests are short programs: the second compiler of the JVM would cost more than it saves.
          The serial collector would stop the servers in this JVM for longer than Raft's election timeout. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseG1GC</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseG1GC ${test.processors}</test.jvm>
+    <!-- Servers in this JVM get four event loops on every machine. The JVM's own threads must fit two cores. -->
+    <test.processors>-XX:ActiveProcessorCount=8 -XX:ParallelGCThreads=2 -XX:CICompilerCount=2</test.processors>
     <!-- An assertion in Ratis fails if a leader steps down while it applies a command. Servers run without assertions. -->
     <test.assertions>-ea -da:org.apache.ratis.server.impl.RetryCacheImpl</test.assertions>
     <!-- Tests choose their own collectors and heaps, so they do not inherit these variables. -->

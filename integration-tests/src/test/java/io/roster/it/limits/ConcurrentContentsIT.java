@@ -38,6 +38,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients write and read large contents at once, on all protocols. */
 @Tag("limits")
@@ -49,10 +50,14 @@ class ConcurrentContentsIT {
 
     private final AtomicInteger version = new AtomicInteger();
 
-    /** The chart starts three members. The requests go to a follower, which also forwards them to the leader. */
-    @Test
+    /**
+     * The chart starts three members. The requests go to a follower, which also forwards them to the leader. The pods
+     * have no CPU limit, so they see all processors of their node.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 96})
     @EnabledOnOs(OS.LINUX)
-    void theDefaultPodsOfTheChartKeepAnEighthOfTheirMemoryFree(@TempDir Path home) throws Exception {
+    void theDefaultPodsOfTheChartKeepAnEighthOfTheirMemoryFree(int processors, @TempDir Path home) throws Exception {
         Path users = SmallServer.users(home);
         List<Integer> ports = Stream.generate(RosterProcess::freePorts).limit(3).toList();
         List<Integer> clusterPorts =
@@ -64,6 +69,7 @@ class ConcurrentContentsIT {
         try {
             for (int i = 0; i < 3; i++) {
                 pods.add(pod(
+                        processors,
                         "--port=" + ports.get(i),
                         "--cluster-port=" + clusterPorts.get(i),
                         "--cluster-members=" + members,
@@ -97,12 +103,15 @@ class ConcurrentContentsIT {
     }
 
     /** A server with the launcher, the CDS archive and the memory of the chart. The archive saves about 40 MiB. */
-    private static ExternalProgram pod(String... options) throws IOException {
+    private static ExternalProgram pod(int processors, String... options) throws IOException {
         assertThat(ServerProgram.JAR.resolveSibling("roster-server.jsa")).exists();
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "JAVA_HOME=" + System.getProperty("java.home"),
-                "JAVA_OPTS=-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
+                // The image gives the heap 60 % of the memory.
+                "JAVA_OPTS=-Xmx614m -XX:ActiveProcessorCount=" + processors,
+                // The default of glibc on such a node.
+                "MALLOC_ARENA_MAX=" + 8 * processors,
                 "sh",
                 ServerProgram.JAR.resolveSibling("roster").toString(),
                 "server",

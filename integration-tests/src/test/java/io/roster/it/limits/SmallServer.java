@@ -4,6 +4,7 @@ package io.roster.it.limits;
 
 import com.sun.tools.attach.VirtualMachine;
 import io.roster.it.fixture.server.RosterProcess;
+import io.roster.it.fixture.server.ServerProgram;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -50,10 +51,14 @@ final class SmallServer implements AutoCloseable {
                 "--checked-networks",
                 "127.0.0.0/8"));
         arguments.addAll(List.of(settings));
-        // This variable overrides the command line.
+        // The variable overrides the command line. The server gets as many loops as its heap allows on a large machine.
         process = RosterProcess.startOn(
                 port,
-                Map.of("_JAVA_OPTIONS", jvmOptions + " -Djava.rmi.server.hostname=127.0.0.1"),
+                Map.of(
+                        "_JAVA_OPTIONS",
+                        jvmOptions + " -XX:ActiveProcessorCount=8 -Djava.rmi.server.hostname=127.0.0.1",
+                        ServerProgram.EVENT_LOOPS,
+                        "0"),
                 arguments.toArray(String[]::new));
         try {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(process.pid()));
