@@ -23,8 +23,8 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-15]
-        # The oldest supported JDK and the newest LTS.
-        java: [17, 25]
+        # The oldest supported JDK, the newest LTS and the newest release.
+        java: [17, 25, 27]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5

@@ -8,6 +8,7 @@ import io.roster.server.RosterServer;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cli.jvm.ClassArchive;
+import io.roster.server.cli.jvm.JvmCheck;
 import io.roster.server.cli.jvm.NameCache;
 import io.roster.server.cli.jvm.NettyProperties;
 import io.roster.server.cli.jvm.OutOfMemoryExit;
@@ -31,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -59,7 +61,11 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException {
         try {
             List<String> arguments = ClientCommands.commandFirst(ProcessArguments.recover(List.of(args)));
-            if (startsServer(arguments)) {
+            boolean startsServer = startsServer(arguments);
+            if (startsServer || arguments.get(0).equals("demo")) {
+                requireSuitableJvm();
+            }
+            if (startsServer) {
                 NameCache.shorten();
                 List<String> options = arguments.subList(arguments.indexOf("server") == 0 ? 1 : 0, arguments.size());
                 List<String> warnings = new ArrayList<>();
@@ -82,7 +88,17 @@ public final class Main {
                             + "characters, set a UTF-8 locale such as LC_ALL=C.UTF-8.");
         } catch (ConfigException unusable) {
             fail(EXIT_INVALID, String.valueOf(unusable.getMessage()));
+        } catch (LinkageError | CompletionException failure) {
+            // Most commands need less than a server, so they are not rejected in advance.
+            if (failure instanceof LinkageError || failure.getCause() instanceof LinkageError) {
+                requireSuitableJvm();
+            }
+            throw failure;
         }
+    }
+
+    private static void requireSuitableJvm() {
+        JvmCheck.problem().ifPresent(problem -> fail(EXIT_FAILED, problem));
     }
 
     private static void runCommand(List<String> arguments) {

@@ -31,7 +31,7 @@ public final class ClassArchive {
                 .getLocation()
                 .toString()));
         String name = String.valueOf(jar.getFileName());
-        if (jvm == null || !name.endsWith(JAR)) {
+        if (!name.endsWith(JAR)) {
             return;
         }
         Path archive = jar.resolveSibling(name.substring(0, name.length() - JAR.length()) + ".jsa");

@@ -57,9 +57,6 @@ public final class UnusedHeap {
      */
     public static void release() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (jvm == null) {
-            return;
-        }
         UnusedHeap heap = new UnusedHeap(jvm);
         try {
             if (heap.runtime.totalMemory() - heap.runtime.freeMemory() <= MAX_USED_BYTES) {

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
@@ -55,16 +56,9 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "-XX:MaxRAM=1g -XX:MaxRAMPercentage=60",
-                "-XX:ActiveProcessorCount=1",
-                "-XX:+UseG1GC",
-                "-Dmail=ops@example.com"
-            })
+    @ValueSource(strings = {"", "-Xmx614m", "-XX:ActiveProcessorCount=1", "-XX:+UseG1GC", "-Dmail=ops@example.com"})
     void aServerGetsG1AndLimitedGrowth(String option) throws Exception {
-        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=4g " + option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
+        assertThat(options("JAVA_OPTS", "-Xmx1g " + option)).contains("-XX:+UseG1GC", LIMITED_GROWTH);
     }
 
     @ParameterizedTest
@@ -87,16 +81,18 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"JAVA_OPTS,-XX:MaxRAM=512m", "JAVA_TOOL_OPTIONS,-Xmx32m"})
+    @CsvSource({"JAVA_OPTS,-Xmx128m", "JAVA_TOOL_OPTIONS,-Xmx32m", "JAVA_OPTS,-XX:MaxRAMPercentage=0.001"})
     void aSmallHeapIsLeftToTheJvm(String variable, String size) throws Exception {
-        assertThat(options(variable, size + " -XX:ActiveProcessorCount=1"))
-                .contains("-XX:+UseSerialGC")
-                .doesNotContain(LIMITED_GROWTH);
+        assertThat(run(Map.of(variable, size), "server"))
+                .contains("-Xlog:disable")
+                .noneMatch(option -> option.matches("-XX:(.Use.*GC|G1.*|MaxNewSize.*)"));
     }
 
     @Test
     void theLargestHeapStaysThatOfTheJvm() throws Exception {
-        assertThat(options("JAVA_OPTS", "-XX:MaxRAM=2g")).contains("-XX:MaxHeapSize=" + (512 << 20));
+        assertThat(run(Map.of(), "server"))
+                .contains("-Xlog:disable")
+                .noneMatch(option -> option.matches("-Xmx.*|-XX:(MaxHeapSize|MaxRAM).*"));
     }
 
     @ParameterizedTest
@@ -108,7 +104,7 @@ class LauncherTest {
         "_JAVA_OPTIONS,-XX:+UseParallelGC"
     })
     void aCommandStartsWithTheCollectorOfTheEnvironment(String variable, String collector) throws Exception {
-        assertThat(run("status", Map.of(variable, collector)))
+        assertThat(run(Map.of(variable, collector), "status"))
                 .contains(collector)
                 .doesNotContain("-XX:+UseG1GC");
     }
@@ -121,7 +117,21 @@ class LauncherTest {
         Map<String, String> variables = Map.of(
                 "JAVA_HOME", "", "JDK", System.getProperty("java.home"), "PATH", home + ":" + System.getenv("PATH"));
 
-        assertThat(run("status", variables)).contains("-XX:+UseG1GC");
+        assertThat(run(variables, "status")).contains("-XX:+UseG1GC");
+    }
+
+    /** OpenJ9 would warn of the launcher's options before the server can reject it. */
+    @Test
+    void aServerIsNotStartedWithOpenJ9() throws Exception {
+        Path java = Files.createDirectories(home.resolve("semeru/bin")).resolve("java");
+        assertThat(Files.writeString(java, "#!/bin/sh\n").toFile().setExecutable(true))
+                .isTrue();
+        Files.writeString(home.resolve("semeru/release"), "JAVA_VERSION=\"21.0.8\"\nJVM_VARIANT=\"Openj9\"\n");
+        Map<String, String> semeru = Map.of("JAVA_HOME", home.resolve("semeru").toString());
+
+        assertThat(start(semeru, "server").waitFor()).isEqualTo(1);
+        assertThat(home.resolve("errors")).content().hasLineCount(1).contains("OpenJ9", "HotSpot");
+        assertThat(start(semeru, "status").waitFor()).isZero();
     }
 
     /** The main class of the jar. */
@@ -133,11 +143,24 @@ class LauncherTest {
         }
     }
 
+    /** The flags of a server's JVM, with those that the JVM has chosen. */
     private List<String> options(String variable, String value) throws IOException, InterruptedException {
-        return run("server", Map.of(variable, value));
+        Map<String, String> variables = new HashMap<>(Map.of(variable, value));
+        variables.merge("JAVA_OPTS", " -XX:+PrintCommandLineFlags -version", String::concat);
+        return run(variables, "server");
     }
 
-    private List<String> run(String command, Map<String, String> variables) throws IOException, InterruptedException {
+    /** The options that the JVM is given. */
+    private List<String> run(Map<String, String> variables, String command) throws IOException, InterruptedException {
+        Process process = start(variables, command);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor())
+                .as("%s%s", output, Files.readString(home.resolve("errors")))
+                .isZero();
+        return List.of(output.split("\\s+", -1));
+    }
+
+    private Process start(Map<String, String> variables, String command) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder("sh", "roster", command)
                 .directory(home.toFile())
                 .redirectError(home.resolve("errors").toFile());
@@ -145,12 +168,6 @@ class LauncherTest {
         VARIABLES.forEach(environment::remove);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.putAll(variables);
-        environment.merge("JAVA_OPTS", " -XX:+PrintCommandLineFlags -version", String::concat);
-        Process process = launcher.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor())
-                .as("%s%s", output, Files.readString(home.resolve("errors")))
-                .isZero();
-        return List.of(output.split("\\s+", -1));
+        return launcher.start();
     }
 }
