@@ -2,12 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Keeps the results of the gate and the suites in the user's cache, so that a stopped full run can continue.
 
+The gate's result depends on every file, and a suite's result on the files that .ci/paths gives it.
+
 code                                                  prints the hash of the working tree
 record SUITE CODE OPTIONS SECONDS EXIT_CODE STEP...   stores a result, and fails unless the suite has passed
 passed SUITE CODE OPTIONS                             describes the pass that makes a new run needless, or fails
 status SUITE...                                       shows where each suite last passed
 """
 
+import functools
+import hashlib
 import json
 import os
 import shutil
@@ -19,6 +23,7 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
+from affected import Rules
 from report import Reports
 
 FILE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "roster-build/results.jsonl"
@@ -48,6 +53,22 @@ def present_code() -> str:
         return git("write-tree", GIT_INDEX_FILE=index)
 
 
+@functools.cache
+def suites_by_entry(tree: str) -> dict[str, list[str]]:
+    """For each file of a tree, with its mode and hash, returns the suites that it affects."""
+    rules = Rules()
+    entries = git("ls-tree", "-rz", tree).strip("\0").split("\0")
+    return {entry: rules.suites_of(rules.tests_of(entry.partition("\t")[2])) for entry in entries}
+
+
+def code_of(suite: str, tree: str) -> str:
+    """Returns a hash of those files of a tree on which a result depends."""
+    if suite == "gate":
+        return tree
+    entries = [entry for entry, suites in suites_by_entry(tree).items() if suite in suites]
+    return hashlib.sha256("\0".join(entries).encode()).hexdigest()
+
+
 def present_jdk() -> str:
     """Names the Java on PATH, which runs isolated tests, and the one in JAVA_HOME, which runs Maven."""
     home = os.environ.get("JAVA_HOME")
@@ -74,13 +95,15 @@ def results_of(suite: str) -> list[Result]:
 def record(suite: str, code: str, options: str, seconds: str, exit_code: str, *steps: str) -> int:
     reports = Reports.read(steps)
     has_passed = exit_code == "0" and not reports.failures and not reports.problems()
-    if code != present_code():
-        print(f"The result of {suite} is not kept, because files have changed since the build.")
+    if code_of(suite, code) != code_of(suite, present_code()):
+        print(f"The result of {suite} is not kept, because its files have changed since the build.")
         return int(not has_passed)
     commit = git("rev-parse", "--short=8", "HEAD") + ("" if code == git("rev-parse", "HEAD^{tree}") else "+changes")
     date = time.strftime("%Y-%m-%d %H:%M")
     skipped = len(reports.unexpected_skips())
-    result = Result(suite, code, present_jdk(), options, commit, date, int(seconds), has_passed, skipped)
+    result = Result(
+        suite, code_of(suite, code), present_jdk(), options, commit, date, int(seconds), has_passed, skipped
+    )
     try:
         FILE.parent.mkdir(parents=True, exist_ok=True)
         with FILE.open("a", encoding="utf-8") as file:
@@ -92,7 +115,7 @@ def record(suite: str, code: str, options: str, seconds: str, exit_code: str, *s
 
 
 def passed(suite: str, code: str, options: str) -> int:
-    conditions = (code, present_jdk(), options)
+    conditions = (code_of(suite, code), present_jdk(), options)
     alike = [each for each in results_of(suite) if (each.code, each.jdk, each.options) == conditions]
     if not alike or not alike[-1].passed or (alike[-1].skipped and os.environ.get("CI")):
         return 1
@@ -109,7 +132,7 @@ def status(*suites: str) -> int:
     for suite in suites:
         results = results_of(suite)
         last = next((each for each in reversed(results) if each.passed), None)
-        notes = notes_on(last, code, jdk) if last else []
+        notes = notes_on(last, code_of(suite, code), jdk) if last else []
         if results and not results[-1].passed:
             notes.append(f"FAILED at {results[-1].commit} on {results[-1].date}")
         cells = (last.commit, last.date, f"{last.seconds} s") if last else ("never", "", "")

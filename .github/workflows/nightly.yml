@@ -25,7 +25,7 @@ jobs:
     name: Suite ${{ matrix.suite }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -40,7 +40,7 @@ jobs:
       - name: Install what the actions need
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git procps unzip
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git procps python3 unzip
           # Maven ignores HOME, but the cache of setup-java is there.
           mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -63,7 +63,16 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run "$SUITE" -Droster.seed=random
+      - name: Fetch Nacos and MySQL
+        if: matrix.suite == 'migration'
+        run: |
+          for version in 2.5.1 3.0.3; do
+            mkdir "/opt/nacos-$version"
+            curl -fsSL "https://github.com/alibaba/nacos/releases/download/$version/nacos-server-$version.tar.gz" |
+              tar -xz --strip-components=1 -C "/opt/nacos-$version"
+          done
+          micromamba create -q -y -p /opt/mysql -c conda-forge mysql-server
+      - run: .ci/run --nightly "$SUITE" -Droster.nacos=/opt/nacos-2.5.1,/opt/nacos-3.0.3 -Droster.mysql=/opt/mysql
         env:
           SUITE: ${{ matrix.suite }}
       - if: failure()

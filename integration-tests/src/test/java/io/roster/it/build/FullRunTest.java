@@ -29,6 +29,7 @@ class FullRunTest {
             done
             [ -n "$step" ] || exit 0
             echo "$step" >>../calls
+            echo "$step:$(printf ' %s' "$@" | grep -oE ' -D(it.)?test=[^ ]+' | tr -d '\\n')" >>../selections
             [ "$step" != build ] && [ "$step" != "$EMPTY" ] || exit 0
             [ "$step" != "$KILL" ] || kill -9 $PPID
             [ "$step" != "$EDIT" ] || touch edited
@@ -41,15 +42,25 @@ class FullRunTest {
 
     private static final String EVERYTHING = "build quick gate gate a b c";
 
+    private static final String TESTS = "integration-tests/src/test/java/io/shop/";
+
     @TempDir
     private Path folder;
 
     @BeforeEach
     void createRepository() throws Exception {
-        for (String file : List.of(".ci/run", ".ci/report.py", ".ci/results.py", ".gitignore")) {
+        for (String file : List.of(".ci/run", ".ci/report.py", ".ci/results.py", ".ci/affected.py", ".gitignore")) {
             write(file, Files.readString(Document.ROOT.resolve(file)));
         }
         write(".ci/suites", "a 1 cds helm,node first\nb 1 cds - second\nc 1 full xds third\n");
+        write(".ci/paths", "*/src/test/java/*.java users\n*.md users\nchart/* c\n");
+        write(TESTS + "AIT.java", test("a", "new Pages()"));
+        write(TESTS + "BIT.java", test("b", "// It does not read guide.md."));
+        write(TESTS + "CIT.java", test("c", ""));
+        write(TESTS + "Pages.java", "read(\"guide.md\")");
+        write(TESTS + "DocumentationTest.java", "");
+        write(TESTS + "SuitesTest.java", "");
+        write("guide.md", "");
         write(".ci/install", "#!/bin/sh\n");
         write(".ci/lint", "#!/bin/sh\n[ \"$FAIL\" != lint ]\n");
         write("integration-tests/released/0.3/commit", "");
@@ -103,6 +114,72 @@ class FullRunTest {
     }
 
     @Test
+    void aSuiteKeepsItsResultUntilOneOfItsFilesChanges() throws Exception {
+        shell(".ci/run --full").succeeded();
+
+        assertThat(stepsOf("echo typo >other.md && .ci/run --full")).isEqualTo("build quick gate gate");
+        assertThat(stepsOf("echo typo >guide.md && .ci/run --full")).isEqualTo("build quick gate gate a");
+        assertThat(stepsOf("rm guide.md && .ci/run --full")).isEqualTo("build quick gate gate a");
+        assertThat(stepsOf("mkdir chart && touch chart/values && .ci/run --full"))
+                .isEqualTo("build quick gate gate c");
+        assertThat(shell("echo >>" + TESTS + "Pages.java && .ci/run --status").succeeded())
+                .containsPattern("\na .*other code")
+                .containsPattern("\nb .*this code");
+    }
+
+    @Test
+    void theChangesSinceACommitSelectTheChecks() throws Exception {
+        assertThat(stepsOf(".ci/run --since HEAD")).isEmpty();
+
+        assertThat(stepsOf("echo typo >guide.md && FAIL=lint .ci/run --since HEAD"))
+                .as("a page needs no static checks")
+                .isEqualTo("build quick gate a");
+        assertThat(Files.readAllLines(folder.resolve("selections")))
+                .contains("gate: -Dtest=DocumentationTest,SuitesTest -Dit.test=AIT", "a:");
+        assertThat(shell(".ci/run --status").succeeded())
+                .as("a part of the gate is no pass")
+                .containsPattern("\ngate +never");
+
+        assertThat(shell("touch unknown && FAIL=lint .ci/run --since HEAD").exitCode())
+                .isEqualTo(1);
+        assertThat(stepsOf(".ci/run --since HEAD")).isEqualTo("build quick gate a b c");
+    }
+
+    @Test
+    void aRenamedFileAffectsTheSuitesOfBothNames() throws Exception {
+        String plan = shell("mkdir chart && git mv guide.md chart/notes && .ci/run --since HEAD --dry-run")
+                .succeeded();
+
+        assertThat(plan).contains("Suites: a c");
+        assertThat(folder.resolve("calls")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FAIL=quick", "FAIL=gate", "FAIL=a"})
+    void aFailureOfASelectedTestFailsTheRun(String fault) throws Exception {
+        assertThat(shell("echo typo >guide.md && " + fault + " .ci/run --since HEAD")
+                        .exitCode())
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--since", "--since nowhere", "--since HEAD a", "--dry-run", "a --dry-run", "--nightly"})
+    void wrongArgumentsRunNothing(String arguments) throws Exception {
+        assertThat(shell(".ci/run " + arguments).exitCode()).isEqualTo(2);
+        assertThat(folder.resolve("calls")).doesNotExist();
+    }
+
+    @Test
+    void aMisspelledSuiteInThePathsIsAnError() throws Exception {
+        write(".ci/paths", "chart/* d\n");
+
+        Packages.Result result = shell(".ci/run --since HEAD");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains(".ci/paths: d (expected: a suite");
+    }
+
+    @Test
     void aFailedCheckIsAFailureOfTheGate() throws Exception {
         shell(".ci/run --full").succeeded();
 
@@ -114,6 +191,7 @@ class FullRunTest {
     @Test
     void aRunBeforeAReleaseNeedsARealNacosUnlessItIsSkipped() throws Exception {
         write(".ci/suites", "a 1 cds - first\nmigration 1 cds - second\n");
+        write(".ci/paths", "");
         for (String rest : List.of("", "a migration", "-Droster.nacos=n", "-Droster.nacos= -Droster.mysql=m")) {
             assertThat(shell(".ci/run --pre-release " + rest).exitCode())
                     .as(rest)
@@ -136,6 +214,10 @@ class FullRunTest {
         assertThat(shell(".ci/run a b").succeeded().lines())
                 .filteredOn(line -> line.startsWith("programs: "))
                 .containsExactly("programs: [helm node]", "programs: []");
+    }
+
+    private static String test(String suite, String code) {
+        return "@Tag(\"" + suite + "\")\n" + code;
     }
 
     /** The calls of Maven by a script that must succeed. */

@@ -30,8 +30,7 @@ class SuitesTest {
 
     private static final Pattern TAG = Pattern.compile("( *)@Tag\\((.*)\\)");
 
-    private static final String GATE = "gate";
-    private static final String PRE_RELEASE = "pre-release";
+    private static final Set<String> RUNS = Set.of("gate", "pre-release", "nightly");
 
     @Test
     void eachLongTestBelongsToExactlyOneSuite() throws IOException {
@@ -58,7 +57,8 @@ class SuitesTest {
                 "ATest.java |              | pre-release      | has no suite",
                 "ATest.java | a            | b                | has more than one suite",
                 "ATest.java | a long       |                  | has an unknown tag",
-                "AIT.java   | a gate       | pre-release      | is both in the gate and left for a release"
+                "AIT.java   | a gate       | pre-release      | has more than one of the tags",
+                "AIT.java   | a nightly    | pre-release      | has more than one of the tags"
             })
     void wrongTagsAreReported(String file, @Nullable String ofClass, @Nullable String ofMethod, String problem) {
         List<String> source = new ArrayList<>(annotations("", ofClass));
@@ -84,7 +84,7 @@ class SuitesTest {
         Set<String> problems = new TreeSet<>();
         for (Set<String> tags : tagsOfTests(lines)) {
             Set<String> named = new HashSet<>(tags);
-            named.removeAll(Set.of(GATE, PRE_RELEASE));
+            named.removeAll(RUNS);
             boolean isQuick = tags.isEmpty() && !file.endsWith("IT.java");
             if (!suites.containsAll(named)) {
                 problems.add(file + " has an unknown tag in " + tags + " (expected: a suite of .ci/suites)");
@@ -92,8 +92,8 @@ class SuitesTest {
                 problems.add(file + " has no suite (expected: @Tag with a suite of .ci/suites)");
             } else if (named.size() > 1) {
                 problems.add(file + " has more than one suite: " + named);
-            } else if (tags.containsAll(Set.of(GATE, PRE_RELEASE))) {
-                problems.add(file + " is both in the gate and left for a release");
+            } else if (tags.size() - named.size() > 1) {
+                problems.add(file + " has more than one of the tags gate, pre-release and nightly");
             }
         }
         return problems;

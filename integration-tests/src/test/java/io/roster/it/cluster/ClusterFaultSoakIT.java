@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * one line of figures for each kind.
  */
 @Tag("cluster")
-@Tag("pre-release")
+@Tag("nightly")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class ClusterFaultSoakIT {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The logs stay in {@code target/migration-guide}.
  */
 @Tag("migration")
-@Tag("pre-release")
+@Tag("nightly")
 @Isolated("as FleetIT")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @EnabledIfSystemProperty(

@@ -78,7 +78,7 @@ class ParserFuzzTest {
         fuzz(parser, RUNS, directory);
     }
 
-    @Tag("pre-release")
+    @Tag("nightly")
     @Timeout(value = Jazzer.MAX_MINUTES, unit = TimeUnit.MINUTES)
     @ParameterizedTest
     @MethodSource("parsers")
