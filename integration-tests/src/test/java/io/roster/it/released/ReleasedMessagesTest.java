@@ -18,6 +18,7 @@ import io.roster.proto.cluster.v1.OutdatedListeners;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.proto.cluster.v1.WriteRecord;
 import io.roster.proto.storage.v1.Durable;
+import io.roster.proto.storage.v1.JournalEntry;
 import io.roster.proto.storage.v1.Snapshot;
 import io.roster.proto.v1.AuthOuterClass;
 import io.roster.proto.v1.ConfigOuterClass;
@@ -67,6 +68,7 @@ class ReleasedMessagesTest {
                     WriteRecord.getDescriptor().getFile(),
                     Snapshot.getDescriptor(),
                     Durable.getDescriptor(),
+                    JournalEntry.getDescriptor().getFile(),
                     Connections.getDescriptor(),
                     OutdatedListeners.getDescriptor().getFile(),
                     ClusterOuterClass.getDescriptor(),
