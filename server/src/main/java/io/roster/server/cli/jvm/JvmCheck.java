@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 /** Says whether this JVM has what a server needs. It uses no class that the JVM may lack. Stateless; thread: any. */
 public final class JvmCheck {
 
-    /** No server starts without these. A runtime that was made with jlink may lack them. */
-    private static final List<String> MODULES = List.of("java.logging", "java.net.http", "jdk.management");
+    /** Without these, a server cannot start or cannot publish. A runtime that was made with jlink may lack them. */
+    private static final List<String> MODULES = List.of("java.logging", "java.net.http", "java.xml", "jdk.management");
 
     /** With the first, the server limits the memory for parsing a request. OpenJ9 does not register it. */
     private static final Set<String> BEANS =

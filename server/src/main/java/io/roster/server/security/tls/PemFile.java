@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -97,7 +98,10 @@ record PemFile(String setting, Path path, byte @Nullable [] content) {
                 // The encoding contains the algorithm, but the JDK has no way to detect it: try the next one.
             }
         }
-        throw unusable("contains an unreadable private key", PRIVATE_KEY + ", RSA, EC or EdDSA");
+        String algorithms = Security.getAlgorithms("KeyFactory").contains("EC")
+                ? "RSA, EC or EdDSA"
+                : "RSA, because this Java runtime lacks the module jdk.crypto.ec";
+        throw unusable("contains an unreadable private key", PRIVATE_KEY + ", " + algorithms);
     }
 
     private static boolean match(X509Certificate certificate, PrivateKey key) {

@@ -37,8 +37,8 @@ class JvmCheckTest {
             value = {
                 "java.se   | server --port=0             | (jdk.management)",
                 "java.se   | demo --port=0               | (jdk.management)",
-                "java.base | --port=0                    | (java.logging, java.net.http, jdk.management)",
-                "java.base | status --server=127.0.0.1:1 | (java.logging, java.net.http, jdk.management)"
+                "java.base | --port=0                    | (java.logging, java.net.http, java.xml, jdk.management)",
+                "java.base | status --server=127.0.0.1:1 | (java.logging, java.net.http, java.xml, jdk.management)"
             })
     void aRuntimeWithoutARequiredModuleGetsOneSentence(
             String modules, String arguments, String missing, @TempDir Path folder) throws Exception {
