@@ -25,13 +25,24 @@ public final class ClientsElsewhere {
     @Nullable
     Client find(String id, @Nullable Client own) {
         Client client = own;
-        for (RemoteClients home : homes) {
-            Client remote = home.find(id);
-            if (remote != null && !remote.isClosed() && (client == null || remote.registrationCount() > 0)) {
+        for (Client remote : withId(id)) {
+            if (client == null || remote.registrationCount() > 0) {
                 client = remote;
             }
         }
         return client;
+    }
+
+    /** The replicas with this ID, one for each run of another member that has such a client. */
+    public List<Client> withId(String id) {
+        List<Client> found = new ArrayList<>(0);
+        for (RemoteClients home : homes) {
+            Client remote = home.find(id);
+            if (remote != null && !remote.isClosed()) {
+                found.add(remote);
+            }
+        }
+        return found;
     }
 
     /** The clients of all runs of another server that are known here. */

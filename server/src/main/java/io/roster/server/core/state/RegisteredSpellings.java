@@ -47,12 +47,27 @@ public record RegisteredSpellings(Registry registry, ClientManager clients) {
                 .toList();
     }
 
-    /** The registration of a claim whose client is an address; null if there is none. */
+    /**
+     * The registration of a claim whose client is an address; null if there is none. An address can have registered each of
+     * its services with another member.
+     */
     public @Nullable Registration find(ServiceName service, ClaimKey claim, InstanceMatch match) {
-        Client client = clients.find(claim.clientId());
+        Registration found = find(clients.find(claim.clientId()), service, claim.key(), match);
+        if (found != null) {
+            return found;
+        }
+        return clients.elsewhere().withId(claim.clientId()).stream()
+                .map(replica -> find(replica, service, claim.key(), match))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable Registration find(
+            @Nullable Client client, ServiceName service, InstanceKey key, InstanceMatch match) {
         for (ClientRegistration each : client == null ? List.<ClientRegistration>of() : client.registrations()) {
             if (each instanceof Registration found
-                    && match.isSame(claim.key(), found.instance().key())
+                    && match.isSame(key, found.instance().key())
                     && found.service().equals(service)) {
                 return found;
             }

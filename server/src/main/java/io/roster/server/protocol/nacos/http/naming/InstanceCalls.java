@@ -181,7 +181,7 @@ final class InstanceCalls {
                 return;
             }
             if (found.registration().isLeased() && !found.registration().hasSpelling(key.ip())) {
-                // The address has registered it with another server, and other services with this one.
+                // Its replica has arrived since the search for other spellings.
                 throw NacosError.notFound(InstanceSearch.text(service, key) + " is registered as "
                         + found.registration().instance().key().ip() + "; deregister it with that spelling");
             }
