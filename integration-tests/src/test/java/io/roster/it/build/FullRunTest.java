@@ -55,12 +55,12 @@ class FullRunTest {
         write(".ci/suites", "a 1 cds helm,node first\nb 1 cds - second\nc 1 full xds third\n");
         write(".ci/paths", "*/src/test/java/*.java users\n*.md users\nchart/* c\n");
         write(TESTS + "AIT.java", test("a", "new Pages()"));
-        write(TESTS + "BIT.java", test("b", "// It does not read guide.md."));
+        write(TESTS + "BIT.java", test("b", "// It does not read dns.md."));
         write(TESTS + "CIT.java", test("c", ""));
-        write(TESTS + "Pages.java", "read(\"guide.md\")");
+        write(TESTS + "Pages.java", "read(\"dns.md\")");
         write(TESTS + "DocumentationTest.java", "");
         write(TESTS + "SuitesTest.java", "");
-        write("guide.md", "");
+        write("dns.md", "");
         write(".ci/install", "#!/bin/sh\n");
         write(".ci/lint", "#!/bin/sh\n[ \"$FAIL\" != lint ]\n");
         write("integration-tests/released/0.3/commit", "");
@@ -117,9 +117,9 @@ class FullRunTest {
     void aSuiteKeepsItsResultUntilOneOfItsFilesChanges() throws Exception {
         shell(".ci/run --full").succeeded();
 
-        assertThat(stepsOf("echo typo >other.md && .ci/run --full")).isEqualTo("build quick gate gate");
-        assertThat(stepsOf("echo typo >guide.md && .ci/run --full")).isEqualTo("build quick gate gate a");
-        assertThat(stepsOf("rm guide.md && .ci/run --full")).isEqualTo("build quick gate gate a");
+        assertThat(stepsOf("echo typo >ldap.md && .ci/run --full")).isEqualTo("build quick gate gate");
+        assertThat(stepsOf("echo typo >dns.md && .ci/run --full")).isEqualTo("build quick gate gate a");
+        assertThat(stepsOf("rm dns.md && .ci/run --full")).isEqualTo("build quick gate gate a");
         assertThat(stepsOf("mkdir chart && touch chart/values && .ci/run --full"))
                 .isEqualTo("build quick gate gate c");
         assertThat(shell("echo >>" + TESTS + "Pages.java && .ci/run --status").succeeded())
@@ -131,7 +131,7 @@ class FullRunTest {
     void theChangesSinceACommitSelectTheChecks() throws Exception {
         assertThat(stepsOf(".ci/run --since HEAD")).isEmpty();
 
-        assertThat(stepsOf("echo typo >guide.md && FAIL=lint .ci/run --since HEAD"))
+        assertThat(stepsOf("echo typo >dns.md && FAIL=lint .ci/run --since HEAD"))
                 .as("a page needs no static checks")
                 .isEqualTo("build quick gate a");
         assertThat(Files.readAllLines(folder.resolve("selections")))
@@ -147,7 +147,7 @@ class FullRunTest {
 
     @Test
     void aRenamedFileAffectsTheSuitesOfBothNames() throws Exception {
-        String plan = shell("mkdir chart && git mv guide.md chart/notes && .ci/run --since HEAD --dry-run")
+        String plan = shell("mkdir chart && git mv dns.md chart/notes && .ci/run --since HEAD --dry-run")
                 .succeeded();
 
         assertThat(plan).contains("Suites: a c");
@@ -157,7 +157,7 @@ class FullRunTest {
     @ParameterizedTest
     @ValueSource(strings = {"FAIL=quick", "FAIL=gate", "FAIL=a"})
     void aFailureOfASelectedTestFailsTheRun(String fault) throws Exception {
-        assertThat(shell("echo typo >guide.md && " + fault + " .ci/run --since HEAD")
+        assertThat(shell("echo typo >dns.md && " + fault + " .ci/run --since HEAD")
                         .exitCode())
                 .isEqualTo(1);
     }

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.proto.storage.v1.Record;
 import io.roster.proto.storage.v1.StoredClient;
+import io.roster.server.RosterServer;
+import io.roster.server.settings.Setting;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.SnapshotJournal;
 import java.io.IOException;
@@ -81,7 +83,8 @@ class ReleasedJournalsTest {
                 .filter(client -> client.getPortsCount() > 0)
                 .toList();
 
-        new TodaysServer(data, state.messages()).close();
+        // A probe would find the port closed, and remove the client.
+        new TodaysServer(RosterServer.builder().set(Setting.CHECK_LOST_CLIENTS, false), data, state.messages()).close();
 
         List<Record> saved = new ArrayList<>();
         new RecordFile(data.resolve("registry.snapshot")).read(saved::add);

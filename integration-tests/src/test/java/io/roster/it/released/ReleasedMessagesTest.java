@@ -33,7 +33,6 @@ import io.roster.proto.v1.OperatorOuterClass;
 import io.roster.proto.v1.RegistryOuterClass;
 import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.WhyRequest;
-import io.roster.server.storage.format.FormatVersions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,11 +125,11 @@ class ReleasedMessagesTest {
                 storedFields(state.messages()).map(ReleasedMessagesTest::id).collect(Collectors.toSet());
         int version = storedFields(today())
                 .filter(field -> released.contains(id(field)))
-                .mapToInt(FormatVersions.KNOWN::of)
+                .mapToInt(ReleasedMessagesTest::since)
                 .max()
                 .orElseThrow();
         assertThat(storedFields(today())
-                        .filter(field -> !released.contains(id(field)) && FormatVersions.KNOWN.of(field) <= version)
+                        .filter(field -> !released.contains(id(field)) && since(field) <= version)
                         .map(FieldDescriptor::getFullName))
                 .as("fields that %s lacks, although its own fields have versions up to %d", state, version)
                 .isEmpty();
@@ -141,6 +140,10 @@ class ReleasedMessagesTest {
                 .filter(file -> file.getPackage().equals("roster.storage.v1"))
                 .flatMap(file -> file.getMessageTypes().stream())
                 .flatMap(message -> message.getFields().stream());
+    }
+
+    private static int since(FieldDescriptor field) {
+        return Math.max(1, field.getOptions().getExtension(Snapshot.since));
     }
 
     private static String id(FieldDescriptor field) {
