@@ -192,7 +192,7 @@ class FullRunTest {
     void aRunBeforeAReleaseNeedsARealNacosUnlessItIsSkipped() throws Exception {
         write(".ci/suites", "a 1 cds - first\nmigration 1 cds - second\n");
         write(".ci/paths", "");
-        for (String rest : List.of("", "a migration", "-Droster.nacos=n", "-Droster.nacos= -Droster.mysql=m")) {
+        for (String rest : List.of("", "a migration", "-Droster.nacos= -Droster.mysql=m")) {
             assertThat(shell(".ci/run --pre-release " + rest).exitCode())
                     .as(rest)
                     .isEqualTo(2);
@@ -201,6 +201,13 @@ class FullRunTest {
         assertThat(shell(".ci/run --pre-release migration --skip-nacos").succeeded())
                 .contains("was not tested");
         assertThat(stepsOf(".ci/run --pre-release migration -Droster.nacos=n -Droster.mysql=m"))
+                .isEqualTo("build migration");
+        assertThat(stepsOf(".ci/run --pre-release migration -Droster.nacos=n")).isEqualTo("build migration");
+        assertThat(shell(".ci/run --nightly migration -Droster.nacos=n").exitCode())
+                .as("a Nacos cluster needs MySQL")
+                .isEqualTo(2);
+        assertThat(stepsOf(".ci/run --nightly migration -Droster.nacos=n -Droster.mysql=m"))
+                .as("a pass before a release has left out the long runs")
                 .isEqualTo("build migration");
     }
 

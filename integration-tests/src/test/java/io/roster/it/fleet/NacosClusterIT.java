@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * consumers. The logs stay in {@code target/migration-guide}.
  */
 @Tag("migration")
-@Tag("pre-release")
+@Tag("nightly")
 @Isolated("as FleetIT")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(
