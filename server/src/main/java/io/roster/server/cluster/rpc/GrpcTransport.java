@@ -111,6 +111,8 @@ public final class GrpcTransport implements MemberTransport {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                // The first one is nearest to the channel.
+                .intercept(new IdleRaceGuard())
                 .intercept(interceptors);
         if (!host.equals(member.host())) {
             // The certificate must have its name all the same.
