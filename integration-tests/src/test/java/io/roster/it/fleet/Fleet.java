@@ -4,6 +4,7 @@ package io.roster.it.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.MemberLinks;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * reports that to the {@link Oracle} and returns, so that the event still ends its fault. Used by one thread.
  */
 final class Fleet {
+
+    /** Members compare their numbers of clients only when they have been connected for 10 s. */
+    private static final Duration BALANCED_AFTER = Duration.ofSeconds(13);
 
     private static final Duration WRITE = Duration.ofSeconds(15);
     private static final Duration STATUS = Duration.ofSeconds(30);
@@ -125,6 +130,12 @@ final class Fleet {
 
     /** On a busy disk, a member needs up to 30 s to save the registrations of the others. */
     void awaitSaved() {
+        // The replica of a client that has just moved is not saved yet.
+        AtomicLong rebalancings = new AtomicLong(members.rebalancings());
+        await("the end of the rebalancing")
+                .atMost(Timeouts.PROCESS)
+                .during(BALANCED_AFTER)
+                .until(() -> rebalancings.getAndSet(members.rebalancings()) == rebalancings.get());
         List<String> ips = Stream.concat(guests.stream(), leavers.stream())
                 .flatMap(each -> Stream.ofNullable(each.provider()))
                 .map(provider -> provider.ip)

@@ -161,6 +161,14 @@ final class Members {
         return RosterProcess.savedRegistrations(process(member).data().resolve("data"));
     }
 
+    /** How often the members have asked clients to move to one that has fewer. */
+    long rebalancings() {
+        return ALL.stream()
+                .flatMap(member -> process(member).output().stream())
+                .filter(line -> line.contains("to connect to other servers of the cluster, which have fewer"))
+                .count();
+    }
+
     Path disk(int member) {
         return DiskImage.file(process(member));
     }
