@@ -2,26 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.probe;
 
-import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.health.probe.ProbeResult;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.health.probe.Prober.Closing;
+import io.roster.server.transport.netty.ConnectFailure;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to an instance. Its first result counts. Thread: any. */
 final class Probe {
 
-    /** EPERM, EACCES, ENFILE, EMFILE and EADDRNOTAVAIL. */
-    private static final Pattern OWN_FAULTS = Pattern.compile(
-            "error\\(-(1|13|23|24|99)\\)|Too many open files|Cannot assign requested address|not permitted");
+    /** The system gives a connection up after this time at the earliest. The JDK reports that like a refusal. */
+    private static final long SYSTEM_TIMEOUT_MS = 3_000;
 
     private final InetSocketAddress address;
     private final HealthCheck check;
@@ -83,25 +80,22 @@ final class Probe {
         end(Outcome.NO_ANSWER, "no response within " + check.timeoutMs() + " ms");
     }
 
-    /** The connection could not be opened. The errors of the system are found by their numbers: its texts are translated. */
+    /** The connection could not be opened. */
     void endUnconnected(@Nullable Throwable failure) {
-        String reason = String.valueOf(failure == null ? null : failure.getMessage());
-        if (failure instanceof ConnectTimeoutException) {
-            endLate();
-        } else if (failure instanceof NoRouteToHostException) {
-            end(Outcome.NO_ANSWER, "no route to the host");
-        } else if (reason.contains("error(-111)") || reason.contains("refused")) {
-            end(Outcome.REFUSED, "connection refused");
-        } else if (reason.contains("error(-104)") || reason.contains("reset")) {
-            endDropped("the connection was accepted, then reset");
-        } else if (OWN_FAULTS.matcher(reason).find()) {
-            end(
-                    Outcome.NOT_RUN,
-                    "this server could not connect: it has no file descriptors or ports left, or no permission");
-        } else {
-            end(
-                    Outcome.NO_ANSWER,
-                    failure instanceof ConnectException ? "the network is not reachable" : "no connection");
+        switch (ConnectFailure.of(failure)) {
+            case REFUSED ->
+                end(tookMs() < SYSTEM_TIMEOUT_MS ? Outcome.REFUSED : Outcome.NO_ANSWER, "connection refused");
+            case RESET -> endDropped("the connection was accepted, then reset");
+            case TIMEOUT -> endLate();
+            case NO_ROUTE -> end(Outcome.NO_ANSWER, "no route to the host");
+            case LOCAL ->
+                end(
+                        Outcome.NOT_RUN,
+                        "this server could not connect: it has no file descriptors or ports left, or no permission");
+            case OTHER ->
+                end(
+                        Outcome.NO_ANSWER,
+                        failure instanceof ConnectException ? "the network is not reachable" : "no connection");
         }
     }
 }
