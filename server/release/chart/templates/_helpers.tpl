@@ -100,6 +100,15 @@ because released charts ignored the overrides.
   "dns" (get $settings "dns-port" | int) | toJson }}
 {{- end }}
 
+{{/* Takes a port and the user's annotations, which win. Linkerd ignores appProtocol, and needs the port named instead. */}}
+{{- define "roster.meshAnnotations" }}
+{{- $all := dict "config.linkerd.io/opaque-ports" (index . 0 | int | toString) }}
+{{- range $key, $value := index . 1 }}
+{{- $_ := set $all $key $value }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
 {{/* Fails if the running servers cannot follow the change of replicas. helm template does not see them. */}}
 {{- define "roster.checkScaling" }}
 {{- $replicas := int .Values.replicas }}

@@ -74,9 +74,7 @@ spec:
   template:
     metadata:
       labels: {{ include "roster.labels" (list . .Values.podLabels) }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
+      annotations: {{ include "roster.meshAnnotations" (list $ports.grpc .Values.podAnnotations) }}
     spec:
       enableServiceLinks: false
       {{- $seconds := .Values.terminationGracePeriodSeconds }}

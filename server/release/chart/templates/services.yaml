@@ -8,9 +8,7 @@ kind: Service
 metadata:
   name: {{ $name }}
   labels: {{ include "roster.labels" (list .) }}
-  {{- with (.Values.service).annotations }}
-  annotations: {{ toJson . }}
-  {{- end }}
+  annotations: {{ include "roster.meshAnnotations" (list 9848 (.Values.service).annotations) }}
 spec:
   {{- /* The default is left out, so that an upgrade keeps a type that was set with kubectl. */}}
   {{- if ne ((.Values.service).type | default "ClusterIP") "ClusterIP" }}
@@ -30,9 +28,8 @@ spec:
     - name: grpc
       port: 9848
       targetPort: {{ $ports.grpc }}
-      {{- if not .Values.insecure }}
-      appProtocol: {{ ternary "tcp" "tls" $isMixed }}
-      {{- end }}
+      # A Nacos client's session is one connection, so a mesh must never balance its calls.
+      appProtocol: {{ if or .Values.insecure $isMixed }}tcp{{ else }}tls{{ end }}
 ---
 # Gives each server a name that the others can find before it is ready.
 apiVersion: v1

@@ -235,6 +235,8 @@ class ChartIT {
         JsonNode pod = release.awaitPods(3);
         assertHas(pod.at("/metadata/labels"), "{app: 'roster', tier: 'registry', team: 'platform'}");
         assertHas(pod.at("/metadata/annotations"), "{note: 'a: b # c'}");
+        assertThat(pod.at("/metadata/annotations").has("config.linkerd.io/opaque-ports"))
+                .isTrue();
         assertThat(pod.findValuesAsText("secretName")).contains("keys", "providers");
         JsonNode container = pod.at("/spec/containers/0");
         assertThat(container.path("args"))
@@ -250,7 +252,7 @@ class ChartIT {
 
         JsonNode service = release.get("services/roster");
         assertHas(service.path("spec"), "{type: 'LoadBalancer'}");
-        assertHas(service.at("/metadata/annotations"), "{internal: 'true'}");
+        assertHas(service.at("/metadata/annotations"), "{internal: 'true', 'config.linkerd.io/opaque-ports': '9848'}");
         assertThat(service.findValuesAsText("targetPort")).containsExactly("8080", "9080");
         JsonNode dns = release.get("services/roster-dns").path("spec");
         assertHas(dns, "{type: 'ClusterIP'}");
@@ -325,7 +327,9 @@ class ChartIT {
         serviceAccount.nmae=registry      | no effect: ["serviceAccount.nmae"]. | serviceAccountName
         serviceAccount.name=registry      | serviceAccountName: "registry"      | kind: ServiceAccount
         serviceAccount=registry           | serviceAccountName: "registry"      | WARNING
-        insecure=true                     | scheme: HTTP                        | appProtocol:
+        insecure=true                     | scheme: HTTP                        | appProtocol: https
+        insecure=true                     | appProtocol: tcp                    | appProtocol: tls
+        insecure=true,settings.grpc-port=9000 | "config.linkerd.io/opaque-ports":"9000" | appProtocol: tls
         nameOverride=eu,offlineNameOverrides=true     | serviceName: roster-eu-members | WARNING
         fullnameOverride=eu,offlineNameOverrides=true | serviceName: eu-members        | roster-members
         nameOverride=eu                   | serviceName: roster-members         | roster-eu
