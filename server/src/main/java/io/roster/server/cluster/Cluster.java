@@ -97,6 +97,11 @@ public record Cluster(
     }
 
     @Override
+    public boolean isForming() {
+        return sharedLog.isForming();
+    }
+
+    @Override
     public long wallClockMs() {
         return membership.wallClockMs();
     }

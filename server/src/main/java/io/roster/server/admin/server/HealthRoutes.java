@@ -57,6 +57,8 @@ public record HealthRoutes(
         if (state.get() == ServerState.READY
                 && (isStale || !durableLog.get().problem().isEmpty())) {
             exchange.json(503, health(isStale ? "no quorum" : "read-only"));
+        } else if (state.get() == ServerState.READY && members.isForming()) {
+            exchange.json(503, health("forming"));
         } else {
             ready(exchange);
         }

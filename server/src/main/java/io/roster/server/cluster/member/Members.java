@@ -36,6 +36,11 @@ public interface Members {
         return ReadIndex.ALWAYS_CURRENT;
     }
 
+    /** Whether the cluster is new, and a member that this server reaches is not a voter of the Raft log yet. */
+    default boolean isForming() {
+        return false;
+    }
+
     default OtherServers others() {
         return OtherServers.NONE;
     }

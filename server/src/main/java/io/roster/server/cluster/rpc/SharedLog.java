@@ -44,6 +44,9 @@ public final class SharedLog implements AutoCloseable {
     private final @Nullable ClusterReadIndex readIndex;
     private volatile boolean isClosed;
 
+    /** Once false, it stays so: a member that joins later must not take the others out of a load balancer. */
+    private volatile boolean isForming;
+
     public SharedLog(
             Membership membership,
             LogMembers logMembers,
@@ -66,12 +69,28 @@ public final class SharedLog implements AutoCloseable {
         if (durable == null || readIndex == null) {
             return;
         }
+        isForming = !durable.log().exists();
         durable.log().explainWith(() -> whyNotWritable(durable));
         readIndex.start();
     }
 
     public ReadIndex readIndex() {
         return Objects.<ReadIndex>requireNonNullElse(readIndex, ReadIndex.ALWAYS_CURRENT);
+    }
+
+    /** See {@link io.roster.server.cluster.member.Members#isForming}. */
+    public boolean isForming() {
+        return isForming && logMembers.size() > 1;
+    }
+
+    private void updateForming(DurableStore store) {
+        if (isForming) {
+            List<String> voters = store.view().voters();
+            if (voters.contains(logMembers.self())
+                    && voters.containsAll(membership.view().connected())) {
+                isForming = false;
+            }
+        }
     }
 
     /** A member without a log is current if a quorum has none either: then no change was ever acknowledged. */
@@ -127,6 +146,7 @@ public final class SharedLog implements AutoCloseable {
         return asked.whenComplete((done, failure) -> {
             if (!isClosed) {
                 loop.after(SEARCH_MS, () -> {
+                    updateForming(store);
                     var unused = find(store);
                 });
             }

@@ -175,8 +175,12 @@ abstract class LetteredServers {
     }
 
     int readiness(char server) {
+        return health(server, "ready");
+    }
+
+    int health(char server, String endpoint) {
         try {
-            URI uri = URI.create("http://127.0.0.1:" + site(server).port() + "/health/ready");
+            URI uri = URI.create("http://127.0.0.1:" + site(server).port() + "/health/" + endpoint);
             return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
