@@ -46,7 +46,8 @@ final class Arrivals implements Closeable {
         try (RosterClient client = builder.app(NAME).build()) {
             client.registerInstance(
                     ServiceName.of(NAME),
-                    Instance.builder("127.3.255.1", 10_000 + registered.get()).build());
+                    Instance.builder(Firewall.LOCAL_PROVIDERS + "255.1", 10_000 + registered.get())
+                            .build());
             registered.incrementAndGet();
             Thread.sleep(LIFETIME_MS);
         } catch (RosterException outage) {

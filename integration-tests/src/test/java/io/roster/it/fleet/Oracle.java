@@ -18,6 +18,7 @@ final class Oracle {
     /** Stands for the weight where a protocol has none, or only relative ones. */
     static final double NO_WEIGHT = -1;
 
+    private final String network;
     private final List<Provider> providers = new ArrayList<>();
     private final List<View> views = new ArrayList<>();
 
@@ -25,6 +26,15 @@ final class Oracle {
     private final Map<String, Instant> violations = new LinkedHashMap<>();
 
     private boolean isSplit;
+
+    Oracle() {
+        this("127.3.");
+    }
+
+    /** @param network the first two numbers of the providers' addresses */
+    Oracle(String network) {
+        this.network = network;
+    }
 
     /** What one consumer has. */
     final class View {
@@ -125,7 +135,7 @@ final class Oracle {
     }
 
     synchronized Provider newProvider(String name) throws IOException {
-        Provider provider = new Provider(providers.size(), name);
+        Provider provider = new Provider(network, providers.size(), name);
         providers.add(provider);
         return provider;
     }

@@ -40,9 +40,9 @@ final class Provider implements AutoCloseable {
     private final String name;
     private final ServerSocket socket;
 
-    Provider(int number, String name) throws IOException {
+    Provider(String network, int number, String name) throws IOException {
         this.name = name;
-        ip = "127.3." + number / 250 + '.' + (number % 250 + 1);
+        ip = network + number / 250 + '.' + (number % 250 + 1);
         socket = new ServerSocket(0, 50, InetAddresses.forString(ip));
         port = socket.getLocalPort();
         Thread acceptor = new Thread(this::accept, ip);

@@ -6,6 +6,7 @@ import com.google.common.io.Closer;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
 import io.roster.it.fixture.ExternalProgram;
+import io.roster.it.fixture.ProgramHome;
 import io.roster.it.fixture.TestTools;
 import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.manual.DocumentedProxy;
@@ -33,12 +34,16 @@ final class SecuredClients {
     private final SelfSignedCertificate pythonCertificate;
     private final ClientHost nacos;
 
+    /** In a pod, the name of the proxy leads to the router. */
+    private final Path podHosts;
+
     /** @param closer ends the processes, and saves their output */
     SecuredClients(SecuredCluster cluster, Path folder, Closer closer) throws Exception {
         TestTools.assumeFile(STARTER.resolve("dependency"));
         this.cluster = cluster;
         this.folder = folder;
         this.closer = closer;
+        podHosts = Files.writeString(folder.resolve("pods.hosts"), Firewall.GATEWAY + ' ' + SecuredCluster.PROXY_NAME);
         pythonCertificate = SelfSignedCertificate.make(folder, "python");
         List<String> options = new ArrayList<>(Secured.nacosTls(cluster.ca()));
         options.add("-D" + NacosClientsProgram.HOST + "=https://" + SecuredCluster.PROXY_NAME);
@@ -66,6 +71,30 @@ final class SecuredClients {
                 yield new ApplicationProcess(access, program, view);
             }
         };
+    }
+
+    /** Starts a {@link PodProgram} with the SDK, or with Nacos 1.x or 2.x. */
+    ExternalProgram startInPod(Pod pod, String ip, ClientKind kind, String service, DocumentedProxy proxy) {
+        List<String> options = new ArrayList<>(ExternalProgram.UNVERIFIED);
+        options.add("-Djdk.net.hosts.file=" + podHosts);
+        options.add("-Dcom.alibaba.nacos.client.naming.local.ip=" + ip);
+        options.add("-Dcom.alibaba.nacos.client.local.ip=" + ip);
+        options.addAll(Secured.nacosTls(cluster.ca()));
+        NacosVersion nacosVersion = kind == ClientKind.NACOS_1 ? NacosVersion.V1_4_8 : NacosVersion.V2_5_1;
+        Path library = kind == ClientKind.SDK
+                ? Document.ROOT.resolve("client-sdk/target/roster-client-all.jar")
+                : ProgramHome.PROGRAMS.resolve(nacosVersion.jars()).resolve("*");
+        return ExternalProgram.through(
+                pod.launcher(),
+                options,
+                ProgramHome.PROGRAMS.resolve("test-classes") + File.pathSeparator + library,
+                PodProgram.class.getName(),
+                kind == ClientKind.SDK ? "sdk" : "nacos",
+                service,
+                address(proxy),
+                cluster.ca().toString(),
+                SecuredCluster.USER,
+                Secured.PASSWORD);
     }
 
     RosterClientBuilder sdkWithToken(DocumentedProxy proxy) {

@@ -5,6 +5,7 @@ package io.roster.it.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Closer;
+import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.manual.DocumentedProxy;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -33,7 +35,7 @@ final class SecuredFleet {
     private static final Duration STEP = Duration.ofSeconds(60);
 
     /** The time for a consumer that has just chosen an instance to connect to it. */
-    private static final Duration CALLS_IN_FLIGHT = Duration.ofMillis(250);
+    static final Duration CALLS_IN_FLIGHT = Duration.ofMillis(250);
 
     record Application(Access access, CallingClient client, Oracle.View view, Provider provider) {}
 
@@ -42,9 +44,10 @@ final class SecuredFleet {
     final DocumentedProxy proxy;
     final CallCounts calls = new CallCounts();
 
-    private final Oracle oracle = new Oracle();
+    private final Oracle oracle = new Oracle(Firewall.LOCAL_PROVIDERS);
     private final Expectations expectations;
     private final SecuredClients clients;
+    private final Path folder;
     private final Arrivals arrivals;
     private final List<Application> applications = new ArrayList<>();
 
@@ -56,9 +59,10 @@ final class SecuredFleet {
 
     /** Registers each part with the closer as it starts, so that a failed start leaves nothing behind. */
     SecuredFleet(Path folder, Closer closer) throws Exception {
+        this.folder = folder;
         firewall = closer.register(new Firewall());
         expectations = closer.register(new Expectations(oracle, folder));
-        cluster = closer.register(new SecuredCluster(folder));
+        cluster = closer.register(new SecuredCluster(folder, firewall));
         clients = new SecuredClients(cluster, folder, closer);
         cluster.start(Members.ALL);
         proxy = cluster.startProxy("haproxy", text -> text);
@@ -101,7 +105,7 @@ final class SecuredFleet {
 
     /** Starts applications that the proxy connects to one member. All members must be running. */
     List<Application> startAt(int member, Access... accesses) throws IOException {
-        firewall.steerTo(SecuredCluster.ip(member));
+        firewall.steerTo(cluster.ip(member));
         try {
             List<Application> started = start(proxy, accesses);
             expect(
@@ -111,6 +115,23 @@ final class SecuredFleet {
         } finally {
             firewall.endSteering();
         }
+    }
+
+    /** Providers in pods that are going to die, watched by a subscriber at each of these members. */
+    DyingProviders dyingProviders(List<Integer> observers) throws IOException {
+        return new DyingProviders(this, clients, observers, Files.createTempDirectory(folder, "pods-"));
+    }
+
+    /** The environment of a process whose C library speaks Chinese. */
+    Map<String, String> chineseLocale() throws IOException {
+        String name = "zh_CN.UTF-8";
+        String locale = folder.resolve(name).toString();
+        Commands.outputOf(new ProcessBuilder(DebianProgram.find("localedef"), "-i", "zh_CN", "-f", "UTF-8", locale));
+        Map<String, String> variables = Map.of("LOCPATH", folder.toString(), "LC_ALL", name, "LANGUAGE", "zh_CN");
+        ProcessBuilder failing = new ProcessBuilder("sh", "-c", "! cat missing");
+        failing.environment().putAll(variables);
+        assertThat(Commands.outputOf(failing)).as("an error of the C library").containsPattern("\\p{IsHan}");
+        return variables;
     }
 
     /** Shuts applications down gracefully, all at the same time. Each closes its port afterwards. */
@@ -179,12 +200,21 @@ final class SecuredFleet {
                 .map(each -> each.view().droppedAt(dead).orElseGet(Instant::now))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        Duration taken = Duration.between(missingSince, last);
-        String result = dead + " was listed for " + taken.toMillis() + " ms after it went missing";
+        expectWithin(dead + " was listed after it went missing", Duration.between(missingSince, last), within);
+    }
+
+    /** Prints a measured time, which must not exceed a limit. */
+    void expectWithin(String what, Duration taken, Duration within) {
+        String result = "%6d ms, at most %d s: %s".formatted(taken.toMillis(), within.toSeconds(), what);
         expectations.print(result);
         if (taken.compareTo(within) > 0) {
             oracle.report(result);
         }
+    }
+
+    /** The event goes on, and fails at its end. */
+    void report(String violation) {
+        oracle.report(violation);
     }
 
     /** A new application must work through a proxy. All others must get its instance, and new content. */

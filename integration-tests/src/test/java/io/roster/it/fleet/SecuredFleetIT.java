@@ -10,8 +10,12 @@ import com.google.common.io.Closer;
 import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.manual.DocumentedProxy;
 import io.roster.it.fixture.server.ServerProgram;
+import io.roster.it.fleet.DyingProviders.Fate;
+import io.roster.it.fleet.DyingProviders.Limit;
+import io.roster.it.fleet.DyingProviders.Victim;
 import io.roster.it.fleet.SecuredFleet.Application;
 import io.roster.it.reference.Wait;
 import java.io.IOException;
@@ -24,8 +28,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +67,15 @@ class SecuredFleetIT {
 
     private static final Duration CRASH_DETECTION = Duration.ofSeconds(10);
     private static final Duration PROXY_OUTAGE = Duration.ofSeconds(20);
+
+    /** From then on, a member counts as having been away for long. */
+    private static final Duration LONG_ABSENCE = Duration.ofSeconds(60);
+
+    /** The first three rows of the table in failures.md. */
+    private static final Limit VANISHED = new Limit(Fate.VANISHES, 20);
+
+    private static final Limit TAKEN = new Limit(Fate.TAKEN, 25);
+    private static final Limit FROZEN = new Limit(Fate.FREEZES, 20, 30, 30);
 
     /** {@code -Droster.events=crash,partition} runs only these methods. */
     @RegisterExtension
@@ -102,7 +117,7 @@ class SecuredFleetIT {
         for (int member : Members.ALL) {
             for (int port : List.of(8848, 9848)) {
                 try (Socket socket = new Socket()) {
-                    InetSocketAddress address = new InetSocketAddress(SecuredCluster.ip(member), port);
+                    InetSocketAddress address = new InetSocketAddress(SecuredCluster.serviceIp(member), port);
                     assertThatThrownBy(() -> socket.connect(address, 300)).isInstanceOf(SocketTimeoutException.class);
                 }
             }
@@ -138,7 +153,7 @@ class SecuredFleetIT {
         fleet.begin();
         Stopwatch fault = Stopwatch.createStarted();
         fleet.proxy.stop();
-        fleet.firewall.separate(SecuredCluster.ip(2), Firewall.NETWORK + Firewall.PROXY);
+        fleet.firewall.separate(cluster.ip(2), Firewall.GATEWAY);
         outlast(fault, Duration.ofSeconds(2));
         fleet.proxy.start();
         outlast(fault, PAST_GRACE_PERIOD);
@@ -166,6 +181,122 @@ class SecuredFleetIT {
         }
     }
 
+    /** The members notice the connections up to 10 s apart, which is longer than the SDK's grace period. */
+    @Test
+    void silentOutage() throws Exception {
+        fleet.begin();
+        fleet.start(fleet.proxy, Access.NACOS_GO);
+        awaitFirstProbes();
+        fleet.watchMembers();
+        fleet.firewall.silence(fleet.proxy.tcpPort());
+        outlast(Stopwatch.createStarted(), PROXY_OUTAGE.plus(PAST_GRACE_PERIOD));
+    }
+
+    @Test
+    void providersDie() throws Exception {
+        fleet.begin();
+        try (DyingProviders pods = fleet.dyingProviders(Members.ALL)) {
+            List<Victim> victims = pods.start(1, VANISHED, FROZEN, new Limit(Fate.MOST_TAKEN, 25));
+            pods.strike(victims);
+            pods.expectGone("all members run", victims);
+        }
+    }
+
+    /** A node takes a member and providers with it. Those of the fleet's service have the manual's preStop hook. */
+    @Test
+    void nodeDrain() throws Exception {
+        int member = 0;
+        Application graceful = fleet.begin().get(member);
+        try (DyingProviders pods = fleet.dyingProviders(Members.without(member))) {
+            List<PodProvider> hooked = pods.startAt(member, kind -> Provider.SERVICE);
+            List<Victim> victims = pods.start(member, new Limit(Fate.VANISHES, 25));
+            // A Nacos client that has reconnected takes seconds to subscribe again.
+            fleet.calls.allowFailures(access -> access.kind != ClientKind.SDK);
+            fleet.firewall.dropNewConnections(cluster.ip(member), 7848);
+            pods.strike(victims);
+            Stopwatch drain = Stopwatch.createStarted();
+            CompletableFuture<Process> exit = cluster.stop(member);
+            try (ExternalProgram first = preStop(hooked.get(0));
+                    ExternalProgram second = preStop(hooked.get(1))) {
+                fleet.stop(List.of(graceful));
+                exit.join();
+                cluster.removePod(member);
+                stopAfter(first, hooked.get(0));
+                stopAfter(second, hooked.get(1));
+            }
+            try (ExternalProgram late = preStop(hooked.get(2))) {
+                stopAfter(late, hooked.get(2));
+            }
+            pods.expectGone("its member has stopped", victims);
+
+            victims = pods.start(1, VANISHED, TAKEN, FROZEN);
+            outlast(drain, LONG_ABSENCE);
+            pods.strike(victims);
+            pods.expectGone("another member has stopped", victims);
+        } finally {
+            cluster.restartIfEnded(member);
+        }
+    }
+
+    @Test
+    void nodeLoss() throws Exception {
+        int member = 1;
+        fleet.begin();
+        try (DyingProviders pods = fleet.dyingProviders(Members.without(member))) {
+            List<Victim> victims = pods.start(member, new Limit(Fate.VANISHES, 70), new Limit(Fate.FREEZES, 70));
+            pods.strike(victims);
+            cluster.removePod(member);
+            cluster.kill(member);
+            Stopwatch loss = Stopwatch.createStarted();
+            outlast(loss, PAST_NODE_LOSS_GRACE);
+            // For leases, the partition grace comes on top.
+            List<Victim> later = pods.start(
+                    2,
+                    new Limit(Fate.VANISHES, 20, 20, 80),
+                    new Limit(Fate.TAKEN, 25, 25, 85),
+                    new Limit(Fate.FREEZES, 20, 30, 90));
+            pods.expectGone("its member's node is lost", victims);
+            outlast(loss, LONG_ABSENCE);
+            pods.strike(later);
+            pods.expectGone("another member is unreachable", later);
+        } finally {
+            cluster.restartIfEnded(member);
+        }
+    }
+
+    @Test
+    void crashOfAMemberWhoseAddressVanishes() throws Exception {
+        int member = 2;
+        fleet.begin();
+        try (DyingProviders pods = fleet.dyingProviders(Members.without(member))) {
+            List<Victim> victims = pods.start(member, new Limit(Fate.VANISHES, 70));
+            fleet.firewall.dropNewConnections(cluster.ip(member), 7848);
+            pods.strike(victims);
+            cluster.kill(member);
+            cluster.removePod(member);
+            pods.expectGone("its member is killed", victims);
+        } finally {
+            cluster.restartIfEnded(member);
+        }
+    }
+
+    /** The member's address stays and refuses connections, which the C library of the others says in Chinese. */
+    @Test
+    void crashWithAChineseLocale() throws Exception {
+        int member = 2;
+        restart(Members.without(member), fleet.chineseLocale());
+        fleet.begin();
+        try (DyingProviders pods = fleet.dyingProviders(Members.without(member))) {
+            List<Victim> victims = pods.start(member, new Limit(Fate.VANISHES, 20));
+            pods.strike(victims);
+            cluster.kill(member);
+            pods.expectGone("its member has crashed", victims);
+        } finally {
+            cluster.restartIfEnded(member);
+            restart(Members.without(member), Map.of());
+        }
+    }
+
     /**
      * Providers stop together with their member, while it is down, and as soon as it is back. Its consumers move to the
      * member that has just restarted.
@@ -182,7 +313,7 @@ class SecuredFleetIT {
         fleet.calls.allowFailures(access -> access.kind != ClientKind.SDK);
         for (int member : Members.ALL) {
             Application sdk = fleet.startAt(member, Access.SDK_WITH_TOKEN).get(0);
-            fleet.firewall.steerTo(SecuredCluster.ip(Math.floorMod(member - 1, Members.SIZE)));
+            fleet.firewall.steerTo(cluster.ip(Math.floorMod(member - 1, Members.SIZE)));
             CompletableFuture<Process> exit = cluster.stop(member);
             fleet.stop(List.of(sdk, starters.get(member)));
             exit.join();
@@ -258,15 +389,14 @@ class SecuredFleetIT {
         awaitFirstProbes();
         fleet.watchMembers();
         for (Application each : fleet.applicationsAt(Members.without(member))) {
-            fleet.firewall.reject(SecuredCluster.ip(member), each.provider().ip);
+            fleet.firewall.reject(cluster.ip(member), each.provider().ip);
         }
         for (int other : Members.without(member)) {
-            fleet.firewall.reject(SecuredCluster.ip(member), SecuredCluster.ip(other));
+            fleet.firewall.reject(cluster.ip(member), cluster.ip(other));
         }
-        String peer = "https://" + SecuredCluster.ip(0) + ":8848";
+        String peer = "https://" + cluster.ip(0) + ":8848";
         List<String> curl = List.of(DebianProgram.find("curl"), "-v", "--noproxy", "*", "--max-time", "5", peer);
-        assertThatThrownBy(() -> Commands.outputOf(new ProcessBuilder(Firewall.on(member + 1, curl))))
-                .hasMessageContaining("Connection refused");
+        assertThatThrownBy(() -> cluster.runAt(member, curl)).hasMessageContaining("Connection refused");
         outlast(Stopwatch.createStarted(), PAST_NODE_LOSS_GRACE.plus(PAST_GRACE_PERIOD));
         assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
         assertThat(fleet.applicationsAt(Members.without(member))).containsAll(sdks);
@@ -320,9 +450,42 @@ class SecuredFleetIT {
         outlast(registered, PAST_FIRST_PROBE);
     }
 
+    private void restart(List<Integer> members, Map<String, String> variables) throws IOException {
+        for (int member : members) {
+            cluster.stop(member).join();
+            cluster.start(List.of(member), variables);
+        }
+    }
+
+    /** Starts the hook of kubernetes.md. */
+    private ExternalProgram preStop(PodProvider provider) {
+        String hook = Document.read(Document.MANUAL.resolve("kubernetes.md")).blocks().stream()
+                .flatMap(block -> block.text().lines())
+                .filter(line -> line.contains("- roster drain "))
+                .map(line -> line.strip().substring("- ".length()).replace("orders", provider.service))
+                .findFirst()
+                .orElseThrow();
+        String roster = "roster() { %s \"$@\" %s; }; "
+                .formatted(quoted(ServerProgram.with().command()), quoted(connectionOptions(fleet.proxy)));
+        return ExternalProgram.start(List.of("env", "POD_IP=" + provider.ip, "sh", "-c", roster + hook));
+    }
+
+    private static String quoted(List<String> words) {
+        return words.stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+    }
+
+    /** Kubernetes stops a pod after its hook, whatever the result. */
+    private void stopAfter(ExternalProgram hook, PodProvider provider) throws Exception {
+        if (!hook.awaitEnd(Timeouts.PROCESS) || hook.exitCode() != 0) {
+            fleet.report("the preStop hook of " + provider.ip + " has failed: " + hook);
+        }
+        TimeUnit.MILLISECONDS.sleep(SecuredFleet.CALLS_IN_FLIGHT.toMillis());
+        provider.close();
+    }
+
     private void isolate(int member) throws IOException {
         for (int other : Members.without(member)) {
-            fleet.firewall.separate(SecuredCluster.ip(member), SecuredCluster.ip(other));
+            fleet.firewall.separate(cluster.ip(member), cluster.ip(other));
         }
     }
 
@@ -342,10 +505,15 @@ class SecuredFleetIT {
 
     private ExternalProgram command(DocumentedProxy proxy, String... words) {
         List<String> command = new ArrayList<>(ServerProgram.with(words).command());
-        command.add("--server=" + cluster.atHttpsPort(proxy).url());
-        command.add("--ca=" + proxy.certificate());
-        command.add("--token-file=" + cluster.operatorTokenFile());
+        command.addAll(connectionOptions(proxy));
         return ExternalProgram.start(command);
+    }
+
+    private List<String> connectionOptions(DocumentedProxy proxy) {
+        return List.of(
+                "--server=" + cluster.atHttpsPort(proxy).url(),
+                "--ca=" + proxy.certificate(),
+                "--token-file=" + cluster.operatorTokenFile());
     }
 
     private static void outlast(Stopwatch fault, Duration length) throws InterruptedException {
