@@ -102,6 +102,7 @@ export default {
   IN_GRACE_PERIOD: '若其客户端未在 {0} 秒内重新连接，它将被移除',
   KEPT_IN_STARTUP_GRACE: '它在启动宽限期内保留在列表中，除非发现它已崩溃',
   KEPT_IN_GRACE_PERIOD: '其客户端失联，宽限期还剩 {0} 秒',
+  KEPT_AFTER_PAUSE: '它保留在列表中，因为此服务器刚从暂停中恢复，其客户端可能会返回',
   KEPT_BY_MINORITY: '它保留在列表中，因为此服务器没有法定人数，其客户端可能正在使用另一台服务器',
   KEPT_WHILE_RECONNECTING: '它保留在列表中，因为重启或故障转移后客户端仍在重新连接',
   KEPT_FOR_SILENT_MEMBER: '它保留在列表中，因为其客户端可能正在使用一台无响应的服务器',

@@ -130,13 +130,24 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
                 : info.process();
     }
 
-    /** The grace period that the client's user has set, which no outage prolongs; null for the default. */
+    /** The ID that all SDK clients of the client's process report, or empty. */
+    public String processId() {
+        return info.process();
+    }
+
+    /** The client's library and its version, or empty. */
+    public String library() {
+        return info.sdk();
+    }
+
+    /** A short grace period that the client's user has set, which no outage prolongs; otherwise null. */
     public final @Nullable Long chosenGraceMs() {
         return chosenGraceMs;
     }
 
+    /** A user who asks for more than the default does not want early evictions, so such a value sets no limit. */
     public final void chosenGraceMs(@Nullable Long chosen) {
-        chosenGraceMs = chosen;
+        chosenGraceMs = chosen == null || chosen > EvictionRule.DEFAULT_GRACE_MS ? null : chosen;
     }
 
     /** The period in which the client is missing now, or null. */

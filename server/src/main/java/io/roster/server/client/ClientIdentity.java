@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param ports see {@link Reachability#accepted}
  * @param missingProcess its {@link Client#process} while it has no stream to its member; otherwise empty
  * @param chosenGraceMs see {@link Client#chosenGraceMs()}
+ * @param processId see {@link Client#processId}
+ * @param library its {@link Client#library} if it is a Nacos gRPC client; otherwise empty
  */
 public record ClientIdentity(
         String id,
@@ -23,7 +25,9 @@ public record ClientIdentity(
         String app,
         Map<Reachability.Address, Boolean> ports,
         String missingProcess,
-        @Nullable Long chosenGraceMs) {
+        @Nullable Long chosenGraceMs,
+        String processId,
+        String library) {
 
     public ClientIdentity {
         if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
@@ -47,6 +51,8 @@ public record ClientIdentity(
                 client.info().app(),
                 client.reachability().accepted(),
                 client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "",
-                client.chosenGraceMs());
+                client.chosenGraceMs(),
+                client.processId(),
+                isLeased || session != null ? "" : client.library());
     }
 }

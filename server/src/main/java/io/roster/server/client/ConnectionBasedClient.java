@@ -24,6 +24,7 @@ public final class ConnectionBasedClient extends Client {
 
     private final @Nullable SessionHash session;
     private @Nullable ClientStream stream;
+    private volatile ClientConnection connection = ClientConnection.UNKNOWN;
     private long gracePeriodMs;
     private volatile int sessionNumber;
 
@@ -75,6 +76,15 @@ public final class ConnectionBasedClient extends Client {
     /** The session by which another stream may take the client over, or null if none may. */
     public @Nullable SessionHash session() {
         return session;
+    }
+
+    /** The connection of the client's stream. */
+    public ClientConnection connection() {
+        return connection;
+    }
+
+    public void connection(ClientConnection present) {
+        connection = present;
     }
 
     /** How long the client may be without a stream. */
@@ -174,7 +184,8 @@ public final class ConnectionBasedClient extends Client {
             return null;
         }
         stream = null;
-        absence(new Absence(Cause.STREAM_BROKE, nowMs));
+        absence(new Absence(Cause.STREAM_BROKE, nowMs, nowMs - connection.silentMs()));
+        connection = ClientConnection.UNKNOWN;
         if (registrationCount() == 0) {
             close();
         }

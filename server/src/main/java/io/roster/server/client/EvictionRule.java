@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.client.Absence.State;
 import java.util.Map;
 
 /**
@@ -9,15 +10,16 @@ import java.util.Map;
  * {@code failures.md} is its test. Self-preservation may still suspend the eviction of a client that has not crashed.
  *
  * @param nacosGraceMs how long a Nacos client stays after its other times while its port accepts connections
+ * @param isNacosGraceSet whether an operator has set that time, which then applies to all Nacos clients
  * @param outageMs for each cause, how long a client stays in an outage; 0 if the operator has asked for less
  */
-public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
+public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause, Long> outageMs) {
 
     /** What the SDK asks for if its user has set nothing. Before 0.7, it did not say whether that was so. */
     public static final long DEFAULT_GRACE_MS = 5_000;
 
     public static final EvictionRule DEFAULT = new EvictionRule(
-            40_000, Map.of(Cause.STREAM_BROKE, 60_000L, Cause.MEMBER_LOST, 60_000L, Cause.RESTORED, 60_000L));
+            40_000, false, Map.of(Cause.STREAM_BROKE, 60_000L, Cause.MEMBER_LOST, 60_000L, Cause.RESTORED, 60_000L));
 
     /** A reconnect has succeeded when it has lasted for this time. The server needs up to 25 s to notice a silent client. */
     public static final long STEADY_MS = 30_000;
@@ -28,14 +30,26 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
     /** Longer than a server needs to replace a silent connection to another member. */
     private static final long REPLICATION_MS = 15_000;
 
+    /** The time for the Nacos clients that {@link NacosLibraries#returnsQuickly return quickly}. */
+    private static final long QUICK_NACOS_GRACE_MS = 20_000;
+
+    /** The heartbeat timeout of Nacos. Clients with a longer one, such as Eureka's, also wait longer for a response. */
+    private static final double USUAL_TIMEOUT_MS = 15_000;
+
     /** How a client returns. */
     public enum Kind {
         /** It resumes its session. */
         SESSION,
         /** It connects as a new client, and registers again up to 30 s later. */
         NACOS,
+        /** The same within seconds. */
+        QUICK_NACOS,
         /** It sends a heartbeat. */
-        LEASE
+        LEASE;
+
+        public boolean isNacos() {
+            return this == NACOS || this == QUICK_NACOS;
+        }
     }
 
     /** Why a client is missing. */
@@ -50,7 +64,7 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
     public enum Ports {
         /** One of them accepts connections. This is also assumed until the first probe has a result. */
         ACCEPT,
-        /** All accepted connections before, and refuse them now. */
+        /** All accepted connections before, and refuse them now. Or another service has taken one of them. */
         REFUSE,
         /** Anything else, also if the client is exempt from crash detection. */
         UNKNOWN
@@ -58,25 +72,32 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
 
     /** Why the instances stay or leave. */
     public enum Reason {
-        CRASHED,
-        STARTUP_GRACE,
-        GRACE_PERIOD,
-        MINORITY,
-        RECONNECTING,
-        REPLICATION_LATE,
-        MEMBER_SILENT,
-        LEASE_RUNNING,
-        OUTAGE,
-        NACOS_GRACE,
-        EXPIRED;
+        CRASHED(State.EVICTED),
+        STARTUP_GRACE(State.AWAITED),
+        GRACE_PERIOD(State.AWAITED),
+        PAUSE(State.AWAITED),
+        MINORITY(State.AWAITED),
+        RECONNECTING(State.AWAITED),
+        REPLICATION_LATE(State.AWAITED),
+        MEMBER_SILENT(State.RUNNING),
+        LEASE_RUNNING(State.RUNNING),
+        OUTAGE(State.RUNNING),
+        NACOS_GRACE(State.RUNNING),
+        EXPIRED(State.EVICTED);
 
-        public boolean removes() {
-            return this == CRASHED || this == EXPIRED;
+        private final State state;
+
+        Reason(State state) {
+            this.state = state;
         }
 
-        /** Whether the client has used up the times that apply without a probe. */
-        public boolean isLate() {
-            return compareTo(MEMBER_SILENT) >= 0;
+        /** The state of an absence with this reason. */
+        public State state() {
+            return state;
+        }
+
+        public boolean removes() {
+            return state == State.EVICTED;
         }
     }
 
@@ -85,8 +106,10 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
      *
      * @param forMs how long it has been missing; {@link Long#MAX_VALUE} if it cannot return, as after ForgetMember
      * @param graceMs its grace period, that of its lost member, or its heartbeat timeout
-     * @param limitMs the time beyond which no outage keeps it: a grace period that a user has set, or a delete timeout
-     * @param lateMs how long ago it first got a {@linkplain Reason#isLate late} verdict, or 0
+     * @param limitMs the time beyond which no outage keeps it: a short grace period that a user has set, or a delete
+     *     timeout
+     * @param lateMs see {@link Absence#lateMs}
+     * @param isAfterPause whether it may have left because this server was paused
      * @param isReconnecting whether it had only just returned after a restart or a failover
      * @param isReplaced whether other clients have registered all its instances since
      */
@@ -97,6 +120,7 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
             long graceMs,
             long limitMs,
             long lateMs,
+            boolean isAfterPause,
             boolean isReconnecting,
             boolean isReplaced) {}
 
@@ -125,7 +149,13 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
         if (leftMs > 0) {
             return new Verdict(Reason.GRACE_PERIOD, leftMs);
         }
-        if (member.isInMinority() && !client.isReplaced && client.forMs != Long.MAX_VALUE) {
+        if (client.isAfterPause && client.cause != Cause.MEMBER_LOST) {
+            return new Verdict(Reason.PAUSE, 0);
+        }
+        if (client.isReplaced) {
+            return new Verdict(Reason.EXPIRED, 0);
+        }
+        if (member.isInMinority() && client.forMs != Long.MAX_VALUE) {
             return new Verdict(Reason.MINORITY, 0);
         }
         if (client.isReconnecting && member.expectsReconnects()) {
@@ -137,26 +167,37 @@ public record EvictionRule(long nacosGraceMs, Map<Cause, Long> outageMs) {
                 && leftMs + REPLICATION_MS > 0) {
             return new Verdict(Reason.REPLICATION_LATE, leftMs + REPLICATION_MS);
         }
-        return ports == Ports.ACCEPT && !client.isReplaced
-                ? decideForRunning(member, client, isOutage)
-                : new Verdict(Reason.EXPIRED, 0);
+        return ports == Ports.ACCEPT ? decideForRunning(member, client, isOutage) : new Verdict(Reason.EXPIRED, 0);
     }
 
     private Verdict decideForRunning(Situation member, Missing client, boolean isOutage) {
-        if (client.kind == Kind.LEASE && member.isMemberSilent()) {
+        if (client.kind == Kind.LEASE && member.hangMs() == Situation.WHILE_FROZEN) {
             return new Verdict(Reason.MEMBER_SILENT, 0);
+        }
+        long hangMs = (long) (member.hangMs() * Math.max(1, client.graceMs / USUAL_TIMEOUT_MS));
+        if (client.kind == Kind.LEASE && client.forMs < hangMs) {
+            return new Verdict(Reason.MEMBER_SILENT, hangMs - client.forMs);
         }
         if (client.kind == Kind.LEASE && client.cause != Cause.MEMBER_LOST && client.forMs < client.limitMs) {
             return new Verdict(Reason.LEASE_RUNNING, client.limitMs - client.forMs);
         }
-        boolean isSetByOperator = client.kind == Kind.NACOS && nacosGraceMs != DEFAULT.nacosGraceMs;
+        boolean isShortened = client.kind.isNacos() && nacosGraceMs < DEFAULT.nacosGraceMs;
         long leftMs = Math.min(outageMs.getOrDefault(client.cause, 0L), client.limitMs) - client.forMs;
-        if (isOutage && !isSetByOperator && leftMs > 0) {
+        if (isOutage && !isShortened && leftMs > 0) {
             return new Verdict(Reason.OUTAGE, leftMs);
         }
-        if (client.kind == Kind.NACOS && client.lateMs < nacosGraceMs) {
-            return new Verdict(Reason.NACOS_GRACE, nacosGraceMs - client.lateMs);
+        if (client.kind.isNacos() && client.lateMs < returnMs(client)) {
+            return new Verdict(Reason.NACOS_GRACE, returnMs(client) - client.lateMs);
         }
         return new Verdict(Reason.EXPIRED, 0);
+    }
+
+    /** The time of a Nacos client after its grace period. For a quick one, the grace period of a partition is enough. */
+    private long returnMs(Missing client) {
+        if (client.kind == Kind.NACOS || isNacosGraceSet) {
+            return nacosGraceMs;
+        }
+        boolean hadLongGrace = client.cause == Cause.MEMBER_LOST && client.forMs - client.lateMs >= nacosGraceMs;
+        return hadLongGrace ? 0 : QUICK_NACOS_GRACE_MS;
     }
 }

@@ -64,17 +64,17 @@ public final class GracePeriods {
         }
         boolean isExpected = isExpected(client, loop);
         failedReconnects.add(isExpected ? 1 : 0);
-        long graceMs = Math.max(client.gracePeriodMs(), pauses.graceAfterPauseMs(loop));
-        if (graceMs > 0 || isExpected) {
+        long leastMs = Math.max(client.gracePeriodMs(), pauses.graceAfterPauseMs(loop));
+        if (leastMs > 0 || isExpected) {
             log.info(
                     ClientNetwork.logMarker(client.info().address()),
                     "client {} disconnected, and keeps its instances if it reconnects within {} ms{}: {}",
                     client.id(),
-                    graceMs,
+                    leastMs,
                     isExpected ? ", or while other clients reconnect" : "",
                     message);
         }
-        listener.onMissing(client, absence, graceMs, message);
+        listener.onMissing(client, absence, client.gracePeriodMs(), message);
     }
 
     /** The server has asked a client without a session to reconnect. Its next stream registers its instances again. */

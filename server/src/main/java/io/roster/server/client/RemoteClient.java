@@ -14,6 +14,8 @@ public final class RemoteClient extends Client {
     private final RemoteClients home;
     private final boolean isLeased;
     private final @Nullable SessionHash session;
+    private volatile String processId = "";
+    private volatile String library = "";
     private volatile String missingProcess = "";
 
     RemoteClient(ClientIdentity identity, RemoteClients home, ClientInfo info, long nowMs) {
@@ -42,6 +44,22 @@ public final class RemoteClient extends Client {
     public String process() {
         String reported = missingProcess;
         return reported.isEmpty() ? super.process() : reported;
+    }
+
+    @Override
+    public String processId() {
+        return processId;
+    }
+
+    @Override
+    public String library() {
+        return library;
+    }
+
+    /** Takes what identifies the client's software. */
+    void describe(ClientIdentity reported) {
+        processId = reported.processId();
+        library = reported.library();
     }
 
     /** Applies {@link ClientIdentity#missingProcess}. Returns the absence that begins with this report, or null. */

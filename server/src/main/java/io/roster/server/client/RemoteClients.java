@@ -28,6 +28,8 @@ public final class RemoteClients {
     private final ConcurrentMap<SessionHash, RemoteClient> sessions = new ConcurrentHashMap<>();
     private final SliceDigests digests = new SliceDigests();
     private volatile boolean isConnected;
+    private volatile boolean hasEnded;
+    private volatile long heardMs = Long.MAX_VALUE;
     private volatile @Nullable Loss loss;
     private volatile GracePeriods.Listener missing = (client, absence, graceMs, message) -> {};
 
@@ -69,11 +71,31 @@ public final class RemoteClients {
         return isConnected;
     }
 
-    public void connected(boolean isNowConnected) {
-        isConnected = isNowConnected;
-        if (isNowConnected) {
-            loss = null;
+    public void onConnect() {
+        isConnected = true;
+        loss = null;
+    }
+
+    /** The connection has ended. Its last message arrived at this time on the monotonic clock. */
+    public void onDisconnect(long lastMessageMs) {
+        if (isConnected) {
+            heardMs = lastMessageMs;
+            isConnected = false;
         }
+    }
+
+    /** When the member was last heard before its connection ended; {@link Long#MAX_VALUE} if it never was. */
+    public long heardMs() {
+        return heardMs;
+    }
+
+    /** Whether the run is known to have stopped or crashed. Its clients have then noticed that at once. */
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    public void hasEnded(boolean isKnown) {
+        hasEnded = isKnown;
     }
 
     /** Null unless the clients are missing. */
@@ -99,6 +121,7 @@ public final class RemoteClients {
     public void update(RemoteClient client, ClientIdentity reported, long nowMs) {
         client.inheritPorts(reported.ports());
         client.chosenGraceMs(reported.chosenGraceMs());
+        client.describe(reported);
         Absence begun = client.report(reported.missingProcess(), nowMs);
         if (begun != null) {
             missing.onMissing(client, begun, 0, "");
@@ -143,7 +166,7 @@ public final class RemoteClients {
 
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), "", null), this, info, 0);
+        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), "", null, "", ""), this, info, 0);
     }
 
     /** The client with this id, or null. */

@@ -11,7 +11,8 @@ import io.roster.server.outcome.RegistryException;
  * @param isFailingOver whether another member stops, is lost or has restarted, and its clients still have time
  * @param isInMinority whether clients may have moved to a majority that this server cannot reach
  * @param isIsolated whether a majority may be running that cannot reach this server, and will evict its clients
- * @param isMemberSilent whether a member is frozen or partitioned. HTTP clients wait there for longer than their leases
+ * @param hangMs how long the heartbeat of an HTTP client may hang at another member: 0 if none is silent, the grace period
+ *     of a partition if one is unreachable, and {@link #WHILE_FROZEN} if one accepts connections without responding
  * @param isReplicationLate whether a member that others reach has not sent its changes to this server lately
  */
 public record Situation(
@@ -19,17 +20,19 @@ public record Situation(
         boolean isFailingOver,
         boolean isInMinority,
         boolean isIsolated,
-        boolean isMemberSilent,
+        long hangMs,
         boolean isReplicationLate) {
 
-    public static final Situation STARTING = new Situation(true, false, false, false, false, false);
+    public static final long WHILE_FROZEN = Long.MAX_VALUE;
+
+    public static final Situation STARTING = new Situation(true, false, false, false, 0, false);
 
     public Situation started() {
-        return new Situation(false, isFailingOver, isInMinority, isIsolated, isMemberSilent, isReplicationLate);
+        return new Situation(false, isFailingOver, isInMinority, isIsolated, hangMs, isReplicationLate);
     }
 
     public Situation failingOver() {
-        return new Situation(isStarting, true, isInMinority, isIsolated, isMemberSilent, isReplicationLate);
+        return new Situation(isStarting, true, isInMinority, isIsolated, hangMs, isReplicationLate);
     }
 
     public boolean expectsReconnects() {

@@ -26,6 +26,7 @@ import io.roster.server.transport.grpc.StreamLimits;
 import io.roster.server.transport.http.CorsOrigins;
 import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -169,7 +170,7 @@ public final class ServerConfig {
      * @throws ConfigException if a value is invalid
      */
     public ServerConfig with(Map<Setting, String> changes) {
-        Map<Setting, String> changed = values.texts();
+        Map<Setting, String> changed = new HashMap<>(values.given());
         changed.putAll(changes);
         return of(changed);
     }
@@ -377,6 +378,7 @@ public final class ServerConfig {
     private EvictionRule evictionRule() {
         return new EvictionRule(
                 values.millis(Setting.NACOS_GRACE_PERIOD),
+                values.given().containsKey(Setting.NACOS_GRACE_PERIOD),
                 Map.of(
                         Cause.STREAM_BROKE, Math.min(outageMs(), values.millis(Setting.MAX_GRACE_PERIOD)),
                         Cause.MEMBER_LOST, outageMs(Setting.NODE_LOSS_GRACE, Setting.PARTITION_GRACE),

@@ -35,14 +35,21 @@ final class SettingValues {
     private static final Pattern LEVEL = Pattern.compile("(?i)ALL|TRACE|DEBUG|INFO|WARN|ERROR|OFF");
 
     private final Map<Setting, String> texts;
+    private final Map<Setting, String> given;
 
     /** The settings without a value have their defaults. */
     SettingValues(Map<Setting, String> given) {
+        this.given = Map.copyOf(given);
         this.texts = new EnumMap<>(Setting.class);
         for (Setting setting : Setting.values()) {
             texts.put(
                     setting, given.getOrDefault(setting, setting.defaultValue()).trim());
         }
+    }
+
+    /** The values that an operator has set, even if they equal the defaults. */
+    Map<Setting, String> given() {
+        return given;
     }
 
     /** A copy of the values as texts. */

@@ -109,6 +109,7 @@ public enum ListingText implements Template {
     IN_GRACE_PERIOD("it is removed unless its client reconnects within {0} s"),
     KEPT_IN_STARTUP_GRACE("it stays listed during the startup grace, unless it is found to have crashed"),
     KEPT_IN_GRACE_PERIOD("its client is missing, and has {0} s of its grace period left"),
+    KEPT_AFTER_PAUSE("it stays listed because this server has just resumed from a pause, and its client may return"),
     KEPT_BY_MINORITY("it stays listed because this server has no quorum, and its client may be using another server"),
     KEPT_WHILE_RECONNECTING("it stays listed because clients are still reconnecting after a restart or failover"),
     KEPT_FOR_SILENT_MEMBER("it stays listed because its client may be using a server that is not responding"),

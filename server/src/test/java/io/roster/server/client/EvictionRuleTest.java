@@ -44,7 +44,7 @@ class EvictionRuleTest {
         99_999, 100_000
     };
     private static final Map<Kind, String> KINDS =
-            Map.of(Kind.SESSION, "SDK", Kind.NACOS, "Nacos", Kind.LEASE, "lease");
+            Map.of(Kind.SESSION, "SDK", Kind.NACOS, "Nacos", Kind.QUICK_NACOS, "Nacos", Kind.LEASE, "lease");
     private static final Pattern TIME = Pattern.compile("stay for (\\d+) s( after the grace period)?");
 
     private enum Fact {
@@ -56,7 +56,9 @@ class EvictionRuleTest {
         RECONNECTED,
         OUTAGE,
         UNREACHABLE,
-        LASTING
+        LASTING,
+        PAUSED,
+        REPLACED
     }
 
     private record Case(Kind kind, Cause cause, Ports ports, Set<Fact> facts, long forMs) {
@@ -71,24 +73,31 @@ class EvictionRuleTest {
             }
             return switch (kind) {
                 case SESSION -> EvictionRule.DEFAULT_GRACE_MS;
-                case NACOS -> 0;
+                case NACOS, QUICK_NACOS -> 0;
                 case LEASE -> HeartbeatLimits.DEFAULT.timeoutMs();
             };
         }
 
         Verdict decide(EvictionRule rule) {
             Situation member = new Situation(
-                    is(Fact.STARTING), is(Fact.FAILING_OVER), is(Fact.MINORITY), false, is(Fact.SILENT), is(Fact.LATE));
+                    is(Fact.STARTING),
+                    is(Fact.FAILING_OVER),
+                    is(Fact.MINORITY),
+                    false,
+                    is(Fact.SILENT) ? 60_000 : 0,
+                    is(Fact.LATE));
             long limitMs = kind == Kind.LEASE ? HeartbeatLimits.DEFAULT.deleteMs() : Long.MAX_VALUE;
             Missing client = new Missing(
                     kind,
                     cause,
                     forMs,
-                    graceMs(),
+                    // When the grace period of its member is over, a lease has only its own timeout.
+                    kind == Kind.LEASE && forMs >= graceMs() ? HeartbeatLimits.DEFAULT.timeoutMs() : graceMs(),
                     limitMs,
                     Math.max(0, forMs - graceMs()),
+                    is(Fact.PAUSED),
                     is(Fact.RECONNECTED),
-                    false);
+                    is(Fact.REPLACED));
             return rule.decide(member, client, is(Fact.OUTAGE), ports, is(Fact.LASTING) ? 3_500 : 3_499);
         }
 
@@ -100,6 +109,8 @@ class EvictionRuleTest {
                 case "The startup grace is running" -> is(Fact.STARTING);
                 case "The member has stopped or crashed" -> !is(Fact.UNREACHABLE);
                 case "The member is unreachable" -> is(Fact.UNREACHABLE);
+                case "This server has just resumed from a pause" -> is(Fact.PAUSED);
+                case "Other clients have registered all its instances" -> is(Fact.REPLACED);
                 case "This server is in the minority" -> is(Fact.MINORITY);
                 case "It had just reconnected, and a restart or failover is still going on" ->
                     is(Fact.RECONNECTED) && (is(Fact.STARTING) || is(Fact.FAILING_OVER));
@@ -177,11 +188,15 @@ class EvictionRuleTest {
 
     private static List<Case> cases() {
         List<Case> all = new ArrayList<>();
-        for (Kind kind : Kind.values()) {
+        for (Kind kind : List.of(Kind.SESSION, Kind.NACOS, Kind.LEASE)) {
             for (Cause cause : List.of(
                     kind == Kind.LEASE ? Cause.NO_HEARTBEAT : Cause.STREAM_BROKE, Cause.MEMBER_LOST, Cause.RESTORED)) {
                 for (Ports ports : Ports.values()) {
-                    Sets.powerSet(EnumSet.allOf(Fact.class))
+                    Sets.powerSet(EnumSet.allOf(Fact.class)).stream()
+                            // The rows for a pause and a replacement come early, so a few further facts show their
+                            // order.
+                            .filter(facts -> facts.size() <= 3
+                                    || !(facts.contains(Fact.PAUSED) || facts.contains(Fact.REPLACED)))
                             .forEach(facts -> Arrays.stream(TIMES_MS)
                                     .forEach(forMs -> all.add(new Case(kind, cause, ports, facts, forMs))));
                 }
@@ -194,6 +209,8 @@ class EvictionRuleTest {
     @CsvSource({
         "MAX_GRACE_PERIOD, 20s, SESSION, STREAM_BROKE, EXPIRED",
         "NACOS_GRACE_PERIOD, 10s, NACOS, STREAM_BROKE, EXPIRED",
+        "NACOS_GRACE_PERIOD, 10s, QUICK_NACOS, STREAM_BROKE, EXPIRED",
+        "NACOS_GRACE_PERIOD, 45s, NACOS, STREAM_BROKE, OUTAGE",
         "NACOS_GRACE_PERIOD, 10s, SESSION, STREAM_BROKE, OUTAGE",
         "NODE_LOSS_GRACE, 5s, SESSION, MEMBER_LOST, EXPIRED",
         "NODE_LOSS_GRACE, 20s, SESSION, MEMBER_LOST, OUTAGE",
@@ -207,6 +224,64 @@ class EvictionRuleTest {
             Setting setting, String value, Kind kind, Cause cause, Reason expected) {
         Case given = new Case(kind, cause, Ports.ACCEPT, Set.of(Fact.OUTAGE), 25_000);
         assertThat(given.decide(ruleOf(Map.of(setting, value))).reason()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', STREAM_BROKE, false, 20000",
+        "'', RESTORED, false, 20000",
+        "'', MEMBER_LOST, false, 35000",
+        "'', MEMBER_LOST, true, 60000",
+        "40s, STREAM_BROKE, false, 40000",
+        "40s, MEMBER_LOST, true, 100000",
+        "10s, STREAM_BROKE, false, 10000"
+    })
+    void aQuickNacosClientGetsLessUnlessAnOperatorHasSetTheTime(
+            String setting, Cause cause, boolean isUnreachable, long leavesAtMs) {
+        ServerConfig config =
+                ServerConfig.of(setting.isEmpty() ? Map.of() : Map.of(Setting.NACOS_GRACE_PERIOD, setting));
+        EvictionRule rule = config.with(Setting.PORT, 8_000).node().checks().rule();
+        Set<Fact> facts = isUnreachable ? Set.of(Fact.UNREACHABLE) : Set.of();
+
+        assertThat(Stream.of(leavesAtMs - 1, leavesAtMs))
+                .map(forMs -> new Case(Kind.QUICK_NACOS, cause, Ports.ACCEPT, facts, forMs)
+                        .decide(rule)
+                        .reason()
+                        .removes())
+                .containsExactly(false, true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Nacos-Java-Client:v2.1.2, true",
+        "Nacos-Java-Client:v3.2.1-2026.03.30, true",
+        "Nacos-Go-Client:v2.3.5, true",
+        "Nacos-Java-Client:v4.0.0, false",
+        "Nacos-Python-Client:v2.0, false",
+        "'', false"
+    })
+    void onlyMeasuredLibrariesAreQuick(String library, boolean isQuick) {
+        assertThat(NacosLibraries.returnsQuickly(library)).isEqualTo(isQuick);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "15000, false, 59999, MEMBER_SILENT",
+        "15000, false, 60000, EXPIRED",
+        "90000, false, 359999, MEMBER_SILENT",
+        "90000, false, 360000, EXPIRED",
+        "15000, true, 599999, MEMBER_SILENT"
+    })
+    void aLeaseWaitsForASilentMemberAsLongAsItsHeartbeatCanHang(
+            long timeoutMs, boolean isFrozen, long forMs, Reason expected) {
+        Situation member = new Situation(false, false, false, false, isFrozen ? Situation.WHILE_FROZEN : 60_000, false);
+        Missing lease =
+                new Missing(Kind.LEASE, Cause.NO_HEARTBEAT, forMs, timeoutMs, timeoutMs, 0, false, false, false);
+
+        assertThat(EvictionRule.DEFAULT
+                        .decide(member, lease, false, Ports.ACCEPT, 0)
+                        .reason())
+                .isEqualTo(expected);
     }
 
     private static EvictionRule ruleOf(Map<Setting, String> settings) {

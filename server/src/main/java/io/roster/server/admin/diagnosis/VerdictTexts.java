@@ -17,6 +17,7 @@ final class VerdictTexts {
             case STARTUP_GRACE -> ListingText.KEPT_IN_STARTUP_GRACE.of();
             case GRACE_PERIOD -> ListingText.KEPT_IN_GRACE_PERIOD.of(leftS);
             case MINORITY -> ListingText.KEPT_BY_MINORITY.of();
+            case PAUSE -> ListingText.KEPT_AFTER_PAUSE.of();
             case RECONNECTING -> ListingText.KEPT_WHILE_RECONNECTING.of();
             case REPLICATION_LATE, MEMBER_SILENT -> ListingText.KEPT_FOR_SILENT_MEMBER.of();
             case LEASE_RUNNING, NACOS_GRACE -> ListingText.KEPT_WHILE_RUNNING.of(leftS);

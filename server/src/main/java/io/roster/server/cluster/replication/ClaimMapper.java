@@ -144,7 +144,9 @@ public final class ClaimMapper {
                 client.getApp(),
                 StoredMapper.ports(client.getPortsList()),
                 client.getMissingProcess(),
-                client.hasChosenGraceMs() ? (Long) client.getChosenGraceMs() : null);
+                client.hasChosenGraceMs() ? (Long) client.getChosenGraceMs() : null,
+                client.getProcessId(),
+                client.getLibrary());
     }
 
     static ReplicatedClient replicated(ClientIdentity client) {
@@ -154,7 +156,9 @@ public final class ClaimMapper {
                 .setLeased(client.isLeased())
                 .setApp(client.app())
                 .addAllPorts(StoredMapper.ports(client.ports()))
-                .setMissingProcess(client.missingProcess());
+                .setMissingProcess(client.missingProcess())
+                .setProcessId(client.processId())
+                .setLibrary(client.library());
         Optional.ofNullable(client.chosenGraceMs()).ifPresent(message::setChosenGraceMs);
         if (client.session() != null) {
             message.setSession(ByteString.copyFrom(client.session().bytes()));

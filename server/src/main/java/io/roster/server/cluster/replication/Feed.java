@@ -99,7 +99,7 @@ final class Feed implements ClaimListener {
         AtomicInteger marks = new AtomicInteger();
         shard.loop().every(MARK_MS, () -> {
             shard.tombstones().trim();
-            followers.values().forEach(this::sendBeacon);
+            sendBeacons();
             isMarkDue = true;
             isDigestDue |= marks.incrementAndGet() % MARKS_PER_DIGEST == 0;
             markIfDue();
@@ -197,6 +197,10 @@ final class Feed implements ClaimListener {
                 .mapToLong(follower -> follower == null ? 0 : follower.applied())
                 .min()
                 .orElse(lastMark));
+    }
+
+    void sendBeacons() {
+        followers.values().forEach(this::sendBeacon);
     }
 
     /** Every member opens a call for each part; one of them is enough. */

@@ -18,8 +18,8 @@ import io.roster.server.text.Loggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class FeedServer {
     private final List<Feed> feeds;
     private final Supplier<FeedStart> start;
     private final UnaryOperator<@Nullable String> nameOwner;
-    private final Consumer<String> onFollower;
+    private final ObjLongConsumer<String> onFollower;
     private final JoinListener joins;
     private final Function<Member, MemberTransport> transports;
     private volatile String lastRefusal = "";
@@ -59,7 +59,7 @@ public final class FeedServer {
      * @param feeds one for each part
      * @param start the name, epoch and version of this server
      * @param nameOwner returns the connected member that has a {@code node-name}, or null
-     * @param onFollower receives the name of each member that has opened a call
+     * @param onFollower receives the name and epoch of each member that has opened a call
      * @param transports opens calls to a member, to relay those of others
      */
     FeedServer(
@@ -68,7 +68,7 @@ public final class FeedServer {
             List<Feed> feeds,
             Supplier<FeedStart> start,
             UnaryOperator<@Nullable String> nameOwner,
-            Consumer<String> onFollower,
+            ObjLongConsumer<String> onFollower,
             JoinListener joins,
             Function<Member, MemberTransport> transports) {
         this.transports = transports;
@@ -148,7 +148,7 @@ public final class FeedServer {
                         new Follower(chosen.shard(), stream, message.getFollow().getEpoch());
                 if (chosen.add(member, created)) {
                     follower = created;
-                    onFollower.accept(member);
+                    onFollower.accept(member, message.getFollow().getEpoch());
                     if (message.getFollow().getPart() == 0) {
                         joins.onJoin(member, from, null);
                     }

@@ -48,6 +48,9 @@ final class Link {
     /** Heartbeats are reported together: their timeouts are much longer. */
     private static final long REPORT_MS = 1_000;
 
+    /** A call to a frozen member lasts for {@link #SILENCE_MS}, and every other one may go to its former address. */
+    private static final long ACCEPTING_MS = 3 * SILENCE_MS;
+
     /** Reasons may contain times or ports, and there is an attempt every second. */
     private static final int MAX_REPORTED = 5;
 
@@ -73,6 +76,12 @@ final class Link {
 
     /** When it was last connected directly, or this server could not tell because it had no majority. */
     private long reachedMs;
+
+    /** When a direct call last ended that had a connection, or may have had one. */
+    private long acceptedMs;
+
+    /** The run that has announced its stop; 0 if none has. */
+    private long stoppingEpoch;
 
     private long retryMs = FIRST_RETRY_MS;
 
@@ -104,6 +113,7 @@ final class Link {
         loop.run(() -> {
             changedMs = loop.nowMs();
             reachedMs = changedMs;
+            acceptedMs = changedMs;
             connect();
         });
         timer = loop.every(REPORT_MS, reports::sendHeartbeats);
@@ -127,14 +137,27 @@ final class Link {
         }
     }
 
+    /** The member has called this server, so it runs, and this server can probably connect to it. */
+    void onCalled(long epoch) {
+        if (epoch != stoppingEpoch) {
+            runs.lost().onReached();
+        }
+        connect();
+    }
+
     /** The connection has ended. */
     private void onEnd(String reason, MemberTransport.Ending ending) {
         boolean wasDirect = calls.route() == null;
-        if (wasDirect) {
-            runs.lost().onDisconnect(ending == MemberTransport.Ending.ENDED);
-            if (ending == MemberTransport.Ending.ENDED) {
-                context.refusals().accept(member.name());
-            }
+        if (wasDirect && ending == MemberTransport.Ending.ENDED) {
+            runs.lost().onEnded();
+            context.refusals().accept(member.name());
+        } else if (isConnected && stoppingEpoch == runs.known().getEpoch()) {
+            runs.lost().onEnded();
+        } else if (wasDirect && ending == MemberTransport.Ending.REJECTED) {
+            runs.lost().onReached();
+        }
+        if (wasDirect && ending != MemberTransport.Ending.UNREACHABLE) {
+            acceptedMs = loop.nowMs();
         }
         // A connection that has worked until now is tried once more.
         boolean isUnreachable = wasDirect && !isConnected && ending != MemberTransport.Ending.REJECTED;
@@ -149,6 +172,9 @@ final class Link {
 
     private void handle(int part, MemberTransport.Call call, FeedMessage message) {
         lastMessageMs = loop.nowMs();
+        if (message.getBeacon().getPhase() == Beacon.Phase.PHASE_LEAVING) {
+            stoppingEpoch = runs.known().getEpoch();
+        }
         receiver.handle(part, call, message);
     }
 
@@ -217,7 +243,7 @@ final class Link {
         boolean wasConnected = isConnected;
         isConnected = false;
         Optional.ofNullable(runs.mirror())
-                .ifPresent(present -> present.clients().connected(false));
+                .ifPresent(present -> present.clients().onDisconnect(lastMessageMs));
         calls.cancel(reason);
         reports.use(null);
         receiver.onDisconnect();
@@ -233,7 +259,7 @@ final class Link {
         // A member that is down can have another reason later, such as a certificate that has expired.
         if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
             // The servers of a new cluster start one after the other.
-            // Fixed text: it matches the errors of the operating system.
+            // The first text is that of GrpcTransport, and the second that of gRPC.
             boolean isLate = runs.mirror() == null && reason.matches("(?s).*(refused|resolve host).*");
             log.atLevel(isLate ? Level.INFO : Level.WARN).log("member {} is not connected: {}", member, reason);
         }
@@ -299,7 +325,7 @@ final class Link {
         }
         long nowMs = loop.nowMs();
         if (!calls.isEmpty() && nowMs - lastMessageMs > SILENCE_MS) {
-            runs.lost().onDisconnect(false);
+            acceptedMs = nowMs;
             disconnect("it has sent nothing for " + SILENCE_MS + " ms", calls.route() == null);
             firstCopy.complete(false);
             transport.reconnect();
@@ -314,8 +340,7 @@ final class Link {
 
     /** See {@link MemberView#countsAsLost}. A member that another one reaches may have subscribers that matter. */
     private boolean countsAsLost() {
-        long graceMs = Math.max(context.config().lossGraceMs(), context.config().partitionGraceMs());
-        return !isDirect() && (isForgotten() || loop.nowMs() - reachedMs > graceMs);
+        return !isDirect() && (isForgotten() || loop.nowMs() - reachedMs > unreachableGraceMs());
     }
 
     /** Whether the member is lost, stops or has restarted, and its clients still have time to reconnect. */
@@ -327,12 +352,20 @@ final class Link {
         return areAwaited && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
     }
 
-    /** Whether the member may still accept connections, although it has sent nothing to this server lately. */
-    boolean isSilent() {
-        return !isCurrent() && !isDown() && (isConnected || loop.nowMs() - changedMs < MAX_RECONNECT_MS);
+    /** See {@link Situation#hangMs}. */
+    long hangMs() {
+        long nowMs = loop.nowMs();
+        if (isCurrent() || isDown() || (!isConnected && nowMs - changedMs >= MAX_RECONNECT_MS)) {
+            return 0;
+        }
+        return isConnected || nowMs - acceptedMs < ACCEPTING_MS ? Situation.WHILE_FROZEN : unreachableGraceMs();
     }
 
-    /** Whether its port refuses connections, or an operator has said that it will not return. */
+    private long unreachableGraceMs() {
+        return Math.max(context.config().lossGraceMs(), context.config().partitionGraceMs());
+    }
+
+    /** Whether it has stopped or crashed, or an operator has said that it will not return. */
     boolean isDown() {
         return isForgotten() || runs.lost().hasEnded();
     }

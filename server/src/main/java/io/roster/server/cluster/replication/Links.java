@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.replication;
 
+import io.roster.proto.cluster.v1.Beacon;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
@@ -98,10 +99,10 @@ public final class Links {
     }
 
     /** A member has connected to this server, so this one can connect to it. Any thread. */
-    void onFollower(String member) {
+    void onFollower(String member, long epoch) {
         loop.execute(() -> links.stream()
                 .filter(link -> link.member().name().equals(member))
-                .forEach(Link::connect));
+                .forEach(link -> link.onCalled(epoch)));
     }
 
     /**
@@ -117,17 +118,25 @@ public final class Links {
                 loop::execute);
     }
 
-    /** Forgets the members that an operator has had another server forget. */
-    void forgetWithOthers() {
+    /** Learns which members have ended, and which ones an operator has had another server forget. */
+    void learnFromOthers() {
         for (Link link : links) {
-            if (!isConnectedElsewhere(link.member())
-                    && links.stream()
-                            .anyMatch(other -> other.beacon()
-                                    .getForgottenList()
-                                    .contains(link.member().name()))) {
+            if (isConnectedElsewhere(link.member())) {
+                continue;
+            }
+            if (isReported(link, Beacon::getForgottenList)) {
                 link.forget();
             }
+            if (isReported(link, Beacon::getEndedList)) {
+                link.runs().lost().onEndedElsewhere();
+            }
         }
+    }
+
+    private boolean isReported(Link link, Function<Beacon, List<String>> names) {
+        return links.stream()
+                .anyMatch(other ->
+                        names.apply(other.beacon()).contains(link.member().name()));
     }
 
     /** Answers the questions of other members. Any thread. */

@@ -44,6 +44,8 @@ final class LostRuns {
     /** Whether the member has ended, as far as is known. Otherwise it may still work. */
     private boolean hasEnded;
 
+    private boolean wasReached;
+
     /** Whether an operator has said that the member will not return. */
     private boolean isForgotten;
 
@@ -60,7 +62,7 @@ final class LostRuns {
 
     void onConnect() {
         isForgotten = false;
-        hasEnded = false;
+        onReached();
         keep();
     }
 
@@ -87,18 +89,26 @@ final class LostRuns {
         return List.copyOf(ended.keySet());
     }
 
-    /**
-     * The connection has ended.
-     *
-     * @param isEnd whether the member has ended, too
-     */
-    void onDisconnect(boolean isEnd) {
-        hasEnded = isEnd;
+    /** The member has stopped or crashed. Its address may vanish next, so no later failure to connect changes that. */
+    void onEnded() {
+        hasEnded = true;
+    }
+
+    /** Another member says so. That counts only if this server has started too late to know better. */
+    void onEndedElsewhere() {
+        hasEnded |= !wasReached;
+    }
+
+    /** The member has responded, or has called this server. */
+    void onReached() {
+        wasReached = true;
+        hasEnded = false;
     }
 
     /** The member has restarted. */
     void addEarlierRun(Mirror run) {
         earlier.put(run, loop.nowMs());
+        run.clients().hasEnded(true);
     }
 
     /** The member will not return: its clients end at the next check. */
@@ -133,6 +143,9 @@ final class LostRuns {
         long graceMs =
                 hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
         boolean isLate = present != null && isLost && publish(present, lostMs, graceMs);
+        if (present != null) {
+            present.clients().hasEnded(hasEnded);
+        }
         if (present != null && !isLost) {
             present.clients().loss(null);
         }

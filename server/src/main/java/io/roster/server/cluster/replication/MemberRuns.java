@@ -75,7 +75,7 @@ final class MemberRuns {
         Mirror present = mirrorOf(start.getEpoch());
         present.beginCopy(start.getParts());
         lost.onConnect();
-        present.clients().connected(true);
+        present.clients().onConnect();
         known = start;
     }
 

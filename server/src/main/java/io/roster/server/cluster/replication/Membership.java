@@ -125,7 +125,7 @@ public final class Membership {
                         .setRestored(registry.lists().states().earlier().isRestored())
                         .build(),
                 nodeName -> view.owner(nodeName),
-                member -> links().onFollower(member),
+                (member, epoch) -> links().onFollower(member, epoch),
                 joins,
                 transports);
         FollowRequest identity = FollowRequest.newBuilder()
@@ -163,7 +163,11 @@ public final class Membership {
     /** This server accepts clients from now on, or sends them away. Any thread. */
     public void phase(MemberInfo.Phase next) {
         phase = next;
-        loop.run(this::check);
+        loop.run(() -> {
+            check();
+            // A server without clients stops before its next regular beacon.
+            feeds.all().get(0).sendBeacons();
+        });
     }
 
     /** Answers the calls of other members. Any thread. */
@@ -204,7 +208,7 @@ public final class Membership {
     }
 
     private void check() {
-        links.forgetWithOthers();
+        links.learnFromOthers();
         Beacon next = Beacon.newBuilder()
                 .addAllConnected(links.names(Link::isDirect))
                 .addAllHeldRuns(links.present().stream()
@@ -214,6 +218,7 @@ public final class Membership {
                 .setExpectsReconnects(context.clients().situation().isStarting())
                 .setMayLackRegistrations(registry.lists().states().mayLackRegistrations())
                 .addAllForgotten(links.names(Link::isForgotten))
+                .addAllEnded(links.names(link -> link.runs().lost().hasEnded()))
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
                 .setUsersDigest(context.usersDigest().get())

@@ -24,7 +24,11 @@ final class Partition {
     private final String self;
     private boolean isInMinority;
     private long inMinorityAtMs;
-    private long silentUntilMs = Long.MIN_VALUE;
+
+    /** See {@link Situation#hangMs}. A value holds a little longer than its cause, since heartbeats need time to resume. */
+    private long hangMs;
+
+    private long hangUntilMs = Long.MIN_VALUE;
     private long heardAtMs;
     private long updatedAtMs;
 
@@ -48,8 +52,10 @@ final class Partition {
                 || links.stream().allMatch(link -> link.isCurrent() || link.isDown())) {
             isInMinority = false;
         }
-        if (links.stream().anyMatch(Link::isSilent)) {
-            silentUntilMs = nowMs + Link.SILENCE_MS;
+        long longestMs = links.stream().mapToLong(Link::hangMs).max().orElse(0);
+        if (longestMs >= hangMs || nowMs >= hangUntilMs) {
+            hangMs = longestMs;
+            hangUntilMs = nowMs + Link.SILENCE_MS;
         }
         updateIsolation(links, size, nowMs);
     }
@@ -61,7 +67,7 @@ final class Partition {
                 links.withFormer().anyMatch(Link::expectsReconnects),
                 isInMinority,
                 updatedAtMs - heardAtMs >= ISOLATION_MS,
-                updatedAtMs < silentUntilMs,
+                hangMs,
                 links.present().stream()
                         .anyMatch(link -> !link.isCurrent() && links.isConnectedElsewhere(link.member())));
     }

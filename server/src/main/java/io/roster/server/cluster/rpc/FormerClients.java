@@ -149,6 +149,7 @@ public final class FormerClients {
                 .setKind(client.isLeased() ? StoredClient.Kind.KIND_IP_PORT : StoredClient.Kind.KIND_CONNECTION)
                 .setClientId(client.id())
                 .addAllPorts(StoredMapper.ports(client.ports()))
+                .setSdk(client.library())
                 .setProtocol("cluster");
         Optional.ofNullable(client.chosenGraceMs()).ifPresent(stored::setChosenGraceMs);
         if (client.session() != null) {

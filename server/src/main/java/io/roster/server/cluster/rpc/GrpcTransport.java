@@ -32,6 +32,7 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.OldRelease;
 import io.roster.server.cluster.replication.MemberTransport;
 import io.roster.server.text.Text;
+import io.roster.server.transport.netty.ConnectFailure;
 import io.roster.server.transport.netty.HostResolver;
 import io.roster.server.transport.netty.NettyEventLoops;
 import java.util.ArrayList;
@@ -333,18 +334,24 @@ public final class GrpcTransport implements MemberTransport {
             String reason = status.getDescription() == null
                     ? status.getCode().toString()
                     : status.getDescription().lines().findFirst().orElse("") + cause(status.getCause());
-            receiver.onEnd(
-                    inPlainWords(reason),
-                    reason.contains("Connection refused")
-                            ? MemberTransport.Ending.ENDED
-                            : REJECTIONS.contains(status.getCode())
-                                    ? MemberTransport.Ending.REJECTED
-                                    : MemberTransport.Ending.UNKNOWN);
+            MemberTransport.Ending ending = ending(status);
+            receiver.onEnd(inPlainWords(reason, ending), ending);
+        }
+
+        private static MemberTransport.Ending ending(Status status) {
+            return switch (ConnectFailure.of(status.getCause())) {
+                case REFUSED -> MemberTransport.Ending.ENDED;
+                case TIMEOUT, NO_ROUTE -> MemberTransport.Ending.UNREACHABLE;
+                case RESET, LOCAL, OTHER ->
+                    REJECTIONS.contains(status.getCode())
+                            ? MemberTransport.Ending.REJECTED
+                            : MemberTransport.Ending.UNKNOWN;
+            };
         }
 
         /** The two usual reasons are that a member has not started yet, and that it stops. */
-        private static String inPlainWords(String reason) {
-            if (reason.contains("Connection refused")) {
+        private static String inPlainWords(String reason, MemberTransport.Ending ending) {
+            if (ending == MemberTransport.Ending.ENDED) {
                 return "Connection refused. It is not running, or has a different cluster port";
             }
             return reason.matches("RST_STREAM .*CANCEL") ? "it has closed the connection" : reason;

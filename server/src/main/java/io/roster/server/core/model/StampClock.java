@@ -55,6 +55,10 @@ public final class StampClock {
         hasBegun = true;
     }
 
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
     /** A new stamp, above all earlier ones. */
     public long next() {
         long least = hasBegun ? Math.max(last, (clockMs.getAsLong() << BITS_BELOW_MS) - 1) : last;

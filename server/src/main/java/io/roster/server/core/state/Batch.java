@@ -217,8 +217,10 @@ final class Batch implements ServiceObserver {
             claims.forEach(this::onClientUpdated);
         }
         claims.forEach(this::reportOwn);
-        if (changed.isEmpty()) {
-            loop.execute(this::end);
+        ClaimListener listener = claimListener;
+        if (listener != null && changed.isEmpty()) {
+            // No list has changed, so no batch will end.
+            listener.onBatchEnd();
         }
     }
 

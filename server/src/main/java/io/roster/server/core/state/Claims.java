@@ -43,6 +43,7 @@ final class Claims {
     private final StampClock stamps;
     private final EurekaIds eurekaIds;
     private final RemovedInstances removed;
+    private final Departures departures = new Departures();
 
     private Consumer<Registration> savedEnded = claim -> {};
 
@@ -275,6 +276,7 @@ final class Claims {
             remove(former);
         }
         claim.state().add(claim);
+        setArrival(claim, former);
         eurekaIds.onChanged(claim);
         counters.claims.addAndGet(1);
         counters.bytes.addAndGet(bytes);
@@ -287,6 +289,21 @@ final class Claims {
                 removeLost(older, RemovalReason.REPLACED);
             }
         }
+    }
+
+    /** An instance arrives once, however often it is registered again. What a server restores is no arrival. */
+    private void setArrival(Registration claim, @Nullable Registration former) {
+        Registration earlier = former != null ? former : claim.older;
+        if (earlier != null) {
+            claim.arrivedMs = earlier.arrivedMs;
+        } else if (claim.arrivedMs == Registration.NOT_ARRIVED) {
+            claim.arrivedMs = stamps.hasBegun() ? loop.nowMs() : Long.MIN_VALUE;
+        }
+        claim.state().lastArrivalMs = Math.max(claim.state().lastArrivalMs, claim.arrivedMs);
+    }
+
+    Departures departures() {
+        return departures;
     }
 
     /**
@@ -337,6 +354,7 @@ final class Claims {
                 former.sessionNumber(),
                 stamps.next());
         claim.copyHealth(former);
+        claim.arrivedMs = former.arrivedMs;
         claim.traffic(new TrafficRecord(
                 former.inTrafficSinceMs,
                 Aliases.keys(former)
@@ -379,14 +397,6 @@ final class Claims {
         }
     }
 
-    /** The time since the first call for a claim without a lease. */
-    long evictableForMs(Registration claim) {
-        if (claim.lastHeartbeatMs() == Long.MIN_VALUE) {
-            claim.renew(loop.nowMs());
-        }
-        return loop.nowMs() - claim.lastHeartbeatMs();
-    }
-
     /** Removes a registration whose process has crashed, unless an operator has decided to keep it. */
     void removeCrashed(Registration claim) {
         RecentRemovals removals = claim.state().recentRemovals();
@@ -422,6 +432,7 @@ final class Claims {
             lease.lapse();
         }
         claim.state().removedBecause(reason, claim);
+        departures.add(claim, loop.nowMs());
         removed.add(claim.state().list().snapshot(), claim.instance().key());
         if (!claim.isRemote()) {
             counters.countRemoved(reason);

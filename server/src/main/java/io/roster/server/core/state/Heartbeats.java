@@ -144,6 +144,7 @@ final class Heartbeats {
                 claim.limits().shortestMs(),
                 claim.limits().deleteMs(),
                 0,
+                /* isAfterPause= */ false,
                 claim.isReconnecting(),
                 /* isReplaced= */ false);
         Verdict verdict = rule.decide(situation.get(), missing, /* isOutage= */ false, ports, 0);
@@ -157,7 +158,7 @@ final class Heartbeats {
         claim.hasOverdueLease |= verdict.reason() == Reason.MINORITY;
         if (verdict.reason() == Reason.CRASHED) {
             log.info(
-                    "instance {} of {} has crashed: it sends no heartbeats and does not accept connections",
+                    "instance {} of {} has crashed: it sends no heartbeats, and its port is closed or taken",
                     claim.instance().key(),
                     claim.service());
             claims.removeCrashed(claim);

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Registration extends ClientRegistration implements ClientAction {
 
+    static final long NOT_ARRIVED = Long.MAX_VALUE;
+
     private final ServiceState state;
     private final Client client;
     private final Instance instance;
@@ -54,6 +56,9 @@ public final class Registration extends ClientRegistration implements ClientActi
 
     /** See {@link InstanceFacts#otherKeys}. Written by the loop; the list is immutable. */
     private List<InstanceKey> otherKeys;
+
+    /** Since when this server has had its instance without a break, on the monotonic clock. Set once, when it is added. */
+    long arrivedMs = NOT_ARRIVED;
 
     /** See {@link InstanceFacts#inTrafficSinceMs}. */
     long inTrafficSinceMs;
@@ -288,7 +293,7 @@ public final class Registration extends ClientRegistration implements ClientActi
     }
 
     /** When the last heartbeat for this claim came, on the server's monotonic clock. Only for claims with a lease. */
-    long lastHeartbeatMs() {
+    public long lastHeartbeatMs() {
         return lease == null ? renewedMs : Math.max(renewedMs, lease.lastHeartbeatMs());
     }
 

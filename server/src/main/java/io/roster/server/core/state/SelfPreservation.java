@@ -8,6 +8,7 @@ import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ final class SelfPreservation {
 
     private static final Logger log = LoggerFactory.getLogger(SelfPreservation.class);
 
+    private final EventLoop loop;
     private final SelfPreservationLimits limits;
     private final RegistryCounters counters;
     private final Claims claims;
@@ -33,7 +35,8 @@ final class SelfPreservation {
     /** The services that have lost an instance recently. */
     private final Set<ServiceState> services = new LinkedHashSet<>();
 
-    SelfPreservation(SelfPreservationLimits limits, RegistryCounters counters, Claims claims) {
+    SelfPreservation(EventLoop loop, SelfPreservationLimits limits, RegistryCounters counters, Claims claims) {
+        this.loop = loop;
         this.limits = limits;
         this.counters = counters;
         this.claims = claims;
@@ -148,7 +151,7 @@ final class SelfPreservation {
             }
             // A registration with a lease may still get a heartbeat: the next health check decides.
             if (claim.lease() == null) {
-                if (!removals.isRemovalConfirmed() && isKept(claim)) {
+                if (!removals.isRemovalConfirmed() && waitForRunning(claim)) {
                     kept++;
                 } else {
                     removals.removedLater++;
@@ -160,10 +163,14 @@ final class SelfPreservation {
         }
     }
 
-    /** Whether an instance stays listed at the end of self-preservation, because its application still runs. */
-    private boolean isKept(Registration claim) {
+    /** Begins or continues the last wait for an application that may still run. Returns false if it is over. */
+    private boolean waitForRunning(Registration claim) {
         Absence absence = claim.client().absence();
-        return absence != null && claims.evictableForMs(claim) < absence.runningMs();
+        if (absence == null) {
+            return false;
+        }
+        absence.beginLastWait(loop.nowMs(), limits.windowMs());
+        return absence.isInLastWait(loop.nowMs());
     }
 
     /** Drops the recent losses of a service. */

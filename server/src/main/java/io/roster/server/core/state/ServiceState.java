@@ -76,6 +76,9 @@ public final class ServiceState {
     /** Whether the service is in the shard's list of names. */
     boolean listed;
 
+    /** The highest {@link Registration#arrivedMs} that it has had. */
+    long lastArrivalMs = Long.MIN_VALUE;
+
     /** The row in the table of services with leases, or -1. Only {@link LeasedServices} uses it. */
     int leasesRow = -1;
 

@@ -10,8 +10,8 @@ import io.roster.server.client.EvictionRule.Cause;
 import io.roster.server.client.EvictionRule.Kind;
 import io.roster.server.client.EvictionRule.Missing;
 import io.roster.server.client.EvictionRule.Ports;
-import io.roster.server.client.EvictionRule.Reason;
 import io.roster.server.client.IpPortBasedClient;
+import io.roster.server.client.NacosLibraries;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.client.Situation;
@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** What this server knows of one absence of a client, in the terms of the rule. Confined to the loop of its owner. */
 final class MissingClient {
 
+    /** A client can be silent for this long before its member notices. */
+    private static final long UNNOTICED_MS = 15_000;
+
     final Client client;
     final Absence absence;
     final Kind kind;
@@ -33,7 +36,7 @@ final class MissingClient {
     /** When this server began to watch it. */
     final long watchedMs;
 
-    long graceMs;
+    private final long graceMs;
 
     /** Null until it has been missing for long enough to count. */
     Outages.@Nullable Entry entry;
@@ -47,17 +50,11 @@ final class MissingClient {
     /** {@link Long#MAX_VALUE} while a probe runs. */
     long nextProbeMs = Long.MIN_VALUE;
 
-    /** When it first got a {@linkplain Reason#isLate late} verdict. */
-    long lateSinceMs = Long.MAX_VALUE;
-
-    /** By how much an outage has prolonged its time. */
-    long prolongedMs;
+    /** Whether another service has taken one of its addresses. */
+    boolean isTaken;
 
     /** Whether it was restored or has failed to reconnect, and has not registered its instances again. */
     boolean isAwaited;
-
-    /** Whether it was evicted. Self-preservation may still hold its instances. */
-    boolean isEvicted;
 
     MissingClient(Client client, Absence absence, long graceMs, String message, long nowMs) {
         this.client = client;
@@ -71,11 +68,12 @@ final class MissingClient {
     }
 
     private static Kind kindOf(Client client) {
+        Kind nacos = NacosLibraries.returnsQuickly(client.library()) ? Kind.QUICK_NACOS : Kind.NACOS;
         if (client instanceof ConnectionBasedClient stream) {
-            return stream.session() == null ? Kind.NACOS : Kind.SESSION;
+            return stream.session() == null ? nacos : Kind.SESSION;
         }
         if (client instanceof RemoteClient remote && !remote.isLeased()) {
-            return remote.session() == null ? Kind.NACOS : Kind.SESSION;
+            return remote.session() == null ? nacos : Kind.SESSION;
         }
         return Kind.LEASE;
     }
@@ -95,6 +93,23 @@ final class MissingClient {
             return !member.isStarting() || !Registration.of(client).stream().allMatch(Registration::isAwaitingReturn);
         }
         return absence.cause() == Cause.MEMBER_LOST && loss() == null && !client.isClosed();
+    }
+
+    /**
+     * When the client was last heard. Only its member knew that exactly. If the member has ended, a quick client that runs
+     * returns before a taken address removes it, so the earliest possible time is safe.
+     */
+    long heardMs() {
+        boolean isOfEndedMember =
+                client instanceof RemoteClient remote && remote.home().hasEnded();
+        return absence.heardMs() - (isOfEndedMember && returnsQuickly() ? UNNOTICED_MS : 0);
+    }
+
+    private boolean returnsQuickly() {
+        return kind == Kind.LEASE
+                ? Registration.of(client).stream()
+                        .allMatch(claim -> claim.limits().intervalMs() <= HeartbeatLimits.DEFAULT.intervalMs())
+                : kind != Kind.NACOS;
     }
 
     boolean isOutage() {
@@ -120,8 +135,10 @@ final class MissingClient {
      *
      * @param lease the timeouts of one of its leases, or null if it has a stream
      * @param isFixed whether an operator has ended its time
+     * @param isAfterPause whether this server has just resumed from a pause
      */
-    Missing describe(@Nullable HeartbeatLimits lease, boolean isFixed, boolean isReplaced, long nowMs) {
+    Missing describe(
+            @Nullable HeartbeatLimits lease, boolean isFixed, boolean isAfterPause, boolean isReplaced, long nowMs) {
         RemoteClients.Loss loss = loss();
         long forMs = loss == null ? nowMs - absence.sinceMs() : loss.forMs();
         long leastMs = loss == null ? graceMs : loss.graceMs();
@@ -134,8 +151,16 @@ final class MissingClient {
         } else if (client instanceof ConnectionBasedClient stream && absence.cause() == Cause.STREAM_BROKE) {
             isReconnecting = stream.isReconnecting(nowMs);
         }
-        long lateMs = nowMs - Math.min(nowMs, lateSinceMs);
-        return new Missing(kind, absence.cause(), forMs, leastMs, limitMs, lateMs, isReconnecting, isReplaced);
+        return new Missing(
+                kind,
+                absence.cause(),
+                forMs,
+                leastMs,
+                limitMs,
+                absence.lateMs(nowMs),
+                isAfterPause && !client.isClosed(),
+                isReconnecting,
+                isReplaced);
     }
 
     private RemoteClients.@Nullable Loss loss() {

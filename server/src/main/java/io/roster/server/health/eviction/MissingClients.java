@@ -3,6 +3,7 @@
 package io.roster.server.health.eviction;
 
 import io.roster.server.client.Absence;
+import io.roster.server.client.Absence.State;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.CloseReason;
@@ -134,6 +135,8 @@ public final class MissingClients {
                     judge(each);
                     loop.after(SOCKETS_CLOSED_MS, () -> probe(each));
                 }
+                // An outage must be recognized within the first grace period, so this does not wait for the next check.
+                loop.after(COUNTED_AFTER_MS, () -> checkSafely(each));
             }
         });
     }
@@ -163,7 +166,9 @@ public final class MissingClients {
     private void watchOrphan(RemoteClient client) {
         MissingClient present = missing.get(client);
         if (client.registrationCount() > 0 && (present == null || present.isReported())) {
-            Absence absence = new Absence(Cause.MEMBER_LOST, loop.nowMs());
+            long heardMs =
+                    Math.min(client.home().heardMs(), present == null ? loop.nowMs() : present.absence.sinceMs());
+            Absence absence = new Absence(Cause.MEMBER_LOST, loop.nowMs(), heardMs);
             client.absence(absence);
             watch(
                     client,
@@ -207,6 +212,9 @@ public final class MissingClients {
                 && loop.nowMs() - each.watchedMs >= countedAfterMs) {
             each.entry = outages.add(each.client, loop.nowMs());
             replicate(each);
+            if (each.absence.cause() == Cause.STREAM_BROKE) {
+                each.entry.pingOtherProviders(loop.nowMs());
+            }
         }
         if (each.isAwaited && each.isReplaced()) {
             stopAwaiting(each);
@@ -242,7 +250,7 @@ public final class MissingClients {
         if (each.isAwaited) {
             each.isAwaited = false;
             awaited--;
-            returned += each.ports == Ports.REFUSE ? 0 : 1;
+            returned += each.isTaken || each.ports == Ports.REFUSE ? 0 : 1;
         }
     }
 
@@ -261,8 +269,20 @@ public final class MissingClients {
         }
         if (probes.probeMissing(each.client, ports -> onProbed(each, ports))) {
             each.nextProbeMs = Long.MAX_VALUE;
+            // Not with the first probe: a client that runs has usually reconnected before the second one.
+            if (each.ports != null) {
+                probes.ifTaken(each.client, each.heardMs(), () -> onTaken(each));
+            }
         } else {
             each.ports = null;
+        }
+    }
+
+    private void onTaken(MissingClient each) {
+        if (!each.isTaken) {
+            each.isTaken = true;
+            each.portsSinceMs = loop.nowMs();
+            judge(each);
         }
     }
 
@@ -276,6 +296,9 @@ public final class MissingClients {
     }
 
     private Ports portsOf(MissingClient each) {
+        if (each.isTaken) {
+            return Ports.REFUSE;
+        }
         if (each.ports != null) {
             return each.ports;
         }
@@ -292,30 +315,24 @@ public final class MissingClients {
         if (member.isInMinority()) {
             each.portsSinceMs = nowMs;
         }
-        if (clients.gracePeriods().isAfterPause(loop) && !each.client.isClosed()) {
-            each.graceMs = Math.max(each.graceMs, nowMs - each.absence.sinceMs() + CHECK_MS);
-        }
+        boolean isAfterPause = clients.gracePeriods().isAfterPause(loop);
         Ports ports = portsOf(each);
         boolean isFixed = each.absence.cause() == Cause.RESTORED && isStartupEndedEarly.getAsBoolean();
         boolean isReplaced = each.isReplaced();
         Function<@Nullable HeartbeatLimits, Verdict> decide = lease -> rule.decide(
                 member,
-                each.describe(lease, isFixed, isReplaced, nowMs),
+                each.describe(lease, isFixed, isAfterPause, isReplaced, nowMs),
                 each.isOutage(),
                 ports,
                 nowMs - each.portsSinceMs);
         Verdict verdict = each.kind == Kind.LEASE ? judgeLeases(each, decide) : decide.apply(null);
-        if (verdict.reason().isLate()) {
-            each.lateSinceMs = Math.min(each.lateSinceMs, nowMs);
+        boolean wasEvicted = each.absence.state() == State.EVICTED;
+        each.absence.update(verdict, ports, nowMs);
+        if (verdict.reason() == Reason.CRASHED) {
+            removeCrashed(each);
+        } else if (!wasEvicted) {
+            carryOut(each, verdict, nowMs);
         }
-        if (verdict.reason() == Reason.OUTAGE && !each.isEvicted) {
-            long anywayMs = each.kind == Kind.NACOS ? rule.nacosGraceMs() : 0;
-            each.prolongedMs = nowMs - each.lateSinceMs + verdict.keepMs() - anywayMs;
-            outages.warn(verdict.keepMs(), nowMs);
-        }
-        long windowMs = registry.limits().selfPreservation().windowMs();
-        each.absence.update(verdict, ports, ports == Ports.ACCEPT ? windowMs - Math.max(0, each.prolongedMs) : 0);
-        carryOut(each, verdict);
     }
 
     /** Each lease has its own timeouts. Evicts those that are due, and returns the verdict for the last to go. */
@@ -335,19 +352,30 @@ public final class MissingClients {
         return last;
     }
 
-    private void carryOut(MissingClient each, Verdict verdict) {
-        Client client = each.client;
-        if (verdict.reason() == Reason.CRASHED && client instanceof IpPortBasedClient) {
+    private void removeCrashed(MissingClient each) {
+        if (each.client instanceof IpPortBasedClient) {
             // The client stays, because the next process at its address is the same client.
             registry.release(
-                    client,
+                    each.client,
                     CloseReason.ENDED,
                     claim -> claim.isAwaitingReturn() && claim.limits().isChecked());
-        } else if (verdict.reason() == Reason.CRASHED) {
+        } else if (each.isTaken) {
+            evict(each, CloseReason.ENDED, "it is missing, and another service has taken its address");
+        } else {
             evict(each, CloseReason.ENDED, "it is missing, and its instances do not accept connections");
-        } else if (verdict.reason() == Reason.EXPIRED && !each.isEvicted) {
+        }
+    }
+
+    private void carryOut(MissingClient each, Verdict verdict, long nowMs) {
+        Client client = each.client;
+        if (verdict.reason() == Reason.OUTAGE) {
+            long anywayMs = each.kind.isNacos() ? rule.nacosGraceMs() : 0;
+            each.absence.prolong(each.absence.lateMs(nowMs) + verdict.keepMs() - anywayMs);
+            outages.warn(verdict.keepMs(), nowMs);
+        }
+        if (verdict.reason() == Reason.EXPIRED) {
             evict(each, CloseReason.LOST, each.message);
-        } else if (each.kind == Kind.NACOS && verdict.reason().isLate() && !each.isEvicted) {
+        } else if (each.kind.isNacos() && each.absence.state() == State.RUNNING) {
             // It returns as a new client, and must not count twice toward the limits.
             clients.endMissing(
                     client,
@@ -362,7 +390,6 @@ public final class MissingClients {
 
     private void evict(MissingClient each, CloseReason reason, String message) {
         if (clients.endMissing(each.client, each.absence, reason, message)) {
-            each.isEvicted = true;
             registry.release(each.client, reason);
         }
     }

@@ -3,6 +3,7 @@
 package io.roster.server.health.eviction;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.ConnectionBasedClient;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
@@ -25,6 +26,9 @@ final class Outages {
     /** The server needs up to this time to notice that connections have gone silent together. */
     static final long TOGETHER_MS = 15_000;
 
+    /** The timeout of a ping. Until then, a second one would show nothing new. */
+    private static final long PING_MS = 3_000;
+
     private static final Logger log = LoggerFactory.getLogger(Outages.class);
 
     private final Registry registry;
@@ -45,6 +49,7 @@ final class Outages {
         int size;
         int missing;
         long mostAtMs = Long.MIN_VALUE;
+        long nextPingMs = Long.MIN_VALUE;
     }
 
     Outages(Registry registry) {
@@ -76,6 +81,12 @@ final class Outages {
             }
         }
         return entry;
+    }
+
+    private static void ping(Registration claim) {
+        if (claim.client() instanceof ConnectionBasedClient stream) {
+            stream.connection().ping();
+        }
     }
 
     private boolean isListed(Registration claim) {
@@ -121,6 +132,23 @@ final class Outages {
                     || (severalAtMs >= sinceMs
                             && counted.stream().anyMatch(claim -> losses(claim).mostAtMs >= sinceMs));
             return isOutage;
+        }
+
+        /**
+         * Finds out now whether the other providers of its services have gone silent too. Their regular pings can come
+         * after this client's grace period.
+         */
+        void pingOtherProviders(long nowMs) {
+            for (Registration claim : counted) {
+                Losses losses = losses(claim);
+                if (nowMs >= losses.nextPingMs) {
+                    losses.nextPingMs = nowMs + PING_MS;
+                    var unused = registry.index()
+                            .named(
+                                    claim.service(),
+                                    (service, none) -> service.claims().forEach(Outages::ping));
+                }
+            }
         }
 
         /** The absence has ended. An evicted client still counts, or a service could be evicted one by one. */

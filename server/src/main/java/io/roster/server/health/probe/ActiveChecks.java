@@ -13,6 +13,7 @@ import io.roster.server.core.state.CheckFailures;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
+import io.roster.server.core.state.TakenAddresses;
 import io.roster.server.health.heartbeat.HealthCheckEnableInterceptor;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
 import io.roster.server.health.probe.Prober.Closing;
@@ -40,6 +41,7 @@ public final class ActiveChecks {
     private final CheckSettings settings;
     private final BooleanSupplier enabled;
     private final AddressDoctor doctor;
+    private final TakenAddresses taken;
     private final ProbeBudget foreignRate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
@@ -53,6 +55,7 @@ public final class ActiveChecks {
         this.settings = settings;
         this.enabled = enabled;
         this.doctor = new AddressDoctor(registry);
+        this.taken = new TakenAddresses(registry);
     }
 
     /**
@@ -110,6 +113,11 @@ public final class ActiveChecks {
         return true;
     }
 
+    /** Runs a task on the first loop if another service has taken an address of a missing client. */
+    public void ifTaken(Client client, long heardMs, Runnable task) {
+        Registration.of(client).forEach(claim -> taken.ask(claim, heardMs, task));
+    }
+
     /** Whether crash detection applies to a client. */
     public boolean canProbe(Client client) {
         return !portsOf(client).isEmpty();
@@ -131,6 +139,7 @@ public final class ActiveChecks {
             return false;
         }
         probes.probe(claim.client(), Map.of(new Address(key.ip(), check.portOf(key)), check), done);
+        taken.ask(claim, claim.lastHeartbeatMs(), () -> done.accept(Ports.REFUSE));
         return true;
     }
 

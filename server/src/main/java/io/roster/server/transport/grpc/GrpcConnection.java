@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.roster.server.client.ClientConnection;
 import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.NewConnections;
@@ -24,13 +25,16 @@ import org.jspecify.annotations.Nullable;
  * One connection of the gRPC port, found in the attributes of its calls. It is also a handler in the connection's pipeline,
  * which notices when the client sends something. Thread: any.
  */
-public final class GrpcConnection extends ChannelInboundHandlerAdapter {
+public final class GrpcConnection extends ChannelInboundHandlerAdapter implements ClientConnection {
 
     static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("grpc-connection");
 
     /** Needs less memory than an object for each connection. */
     private static final AtomicIntegerFieldUpdater<GrpcConnection> UNREAD =
             AtomicIntegerFieldUpdater.newUpdater(GrpcConnection.class, "unreadBytes");
+
+    /** When a silent outage is first noticed, all its connections have been silent for longer than this. */
+    private static final long EARLY_PING_AFTER_MS = 2_000;
 
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -46,6 +50,12 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
 
     /** See {@link #countSilence}; confined to the loop of the connection. */
     private byte silence;
+
+    /** When something last arrived. Written by the loop of the connection. */
+    private volatile long readNs = System.nanoTime();
+
+    /** Whether {@link #ping} waits for a response; confined to the loop of the connection. */
+    private boolean isPinged;
 
     /** Unary calls since {@link #countedSince}; confined to the loop of the connection. */
     private int calls;
@@ -109,7 +119,26 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         silence = 0;
+        isPinged = false;
+        readNs = System.nanoTime();
         context.fireChannelRead(message);
+    }
+
+    @Override
+    public long silentMs() {
+        return channel == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNs);
+    }
+
+    @Override
+    public void ping() {
+        if (channel != null) {
+            channel.eventLoop().execute(() -> {
+                if (!isPinged && silentMs() >= EARLY_PING_AFTER_MS && channel.isOpen()) {
+                    isPinged = true;
+                    KeepAlive.pingEarly(this, channel);
+                }
+            });
+        }
     }
 
     /** See {@link Connections#client}; null without a socket. */

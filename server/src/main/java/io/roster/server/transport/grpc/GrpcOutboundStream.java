@@ -6,6 +6,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.roster.server.client.ClientConnection;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.ResponseSize;
@@ -49,6 +50,10 @@ public final class GrpcOutboundStream implements OutboundStream {
         this.connection = GrpcConnection.of(call.getAttributes());
         // Larger amounts of unread messages are counted, and a stream reports only that it is no longer ready.
         call.setOnReadyThreshold(UnreadResponses.SMALL_BYTES);
+    }
+
+    public ClientConnection connection() {
+        return connection;
     }
 
     /** The port to which the client has connected; 0 if there is none. */

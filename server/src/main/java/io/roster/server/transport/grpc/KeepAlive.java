@@ -9,6 +9,7 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.transport.netty.Connections;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds broken connections. A connection on which nothing has arrived for 9 s gets an HTTP/2 ping; if nothing arrives for 3
@@ -48,16 +49,39 @@ final class KeepAlive {
         }
     }
 
+    /** Pings a connection before that is due, and closes it unless something arrives in time. Called on its loop. */
+    static void pingEarly(GrpcConnection connection, Channel channel) {
+        ChannelHandlerContext http2 = Connections.grpcHandler(channel);
+        if (http2 == null) {
+            return;
+        }
+        long sentNs = System.nanoTime();
+        ping(http2);
+        Runnable check = () -> {
+            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNs);
+            // After a pause of this server, the response may not have been read yet.
+            boolean isOnTime = waitedMs < TimeUnit.SECONDS.toMillis(PING_TIMEOUT_S + 1);
+            if (isOnTime && connection.silentMs() > waitedMs) {
+                Connections.closeNow(channel);
+            }
+        };
+        var unused = channel.eventLoop().schedule(check, PING_TIMEOUT_S, TimeUnit.SECONDS);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // If the ping cannot be written, nothing arrives either.
+    private static void ping(ChannelHandlerContext http2) {
+        ((Http2ConnectionHandler) http2.handler()).encoder().writePing(http2, false, PING, http2.newPromise());
+        http2.flush();
+    }
+
     /** A connection and the place of gRPC's handler in its pipeline. */
     private record Connection(GrpcConnection state, ChannelHandlerContext http2) {
 
         /** Pings or closes a silent connection; called once a second. */
-        @SuppressWarnings("FutureReturnValueIgnored") // If the ping cannot be written, nothing arrives either.
         void check() {
             int silentS = state.countSilence();
             if (silentS == PING_AFTER_S) {
-                ((Http2ConnectionHandler) http2.handler()).encoder().writePing(http2, false, PING, http2.newPromise());
-                http2.flush();
+                ping(http2);
             } else if (silentS >= PING_AFTER_S + PING_TIMEOUT_S) {
                 Connections.closeNow(http2.channel());
             }

@@ -92,7 +92,7 @@ final class ManualNetwork {
                     receiver.onEnd(
                             "no connection",
                             fault(from, to) != Fault.NONE
-                                    ? MemberTransport.Ending.UNKNOWN
+                                    ? MemberTransport.Ending.UNREACHABLE
                                     : MemberTransport.Ending.ENDED);
                 } else {
                     connections.add(connection);

@@ -8,6 +8,7 @@ import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.FormerClaimsRequest;
 import io.roster.proto.cluster.v1.ServiceClaims;
+import io.roster.server.client.ClientConnection;
 import io.roster.server.client.EvictionRule.Kind;
 import io.roster.server.client.RemoteClients;
 import io.roster.server.fixture.StreamClient;
@@ -57,6 +58,8 @@ class MissingClientsTest {
             switch (kind) {
                 case SESSION -> cluster.node(0).provider(address, 5_000).registers("s", address);
                 case NACOS -> cluster.node(0).providerWithoutSession(address).registers("s", address);
+                case QUICK_NACOS ->
+                    cluster.node(0).nacosProvider("Nacos-Java-Client:v2.5.1").registers("s", address);
                 case LEASE -> cluster.node(0).beater(address).registers("s", address);
             }
         }
@@ -221,6 +224,52 @@ class MissingClientsTest {
         assertListedAfter(4_000);
     }
 
+    @ParameterizedTest
+    @CsvSource({"5001", "10000", "30000"})
+    void aLongerGracePeriodNeverGivesLessInAnOutage(long gracePeriodMs) {
+        StreamClient patient = cluster.node(0).provider(A, gracePeriodMs);
+        patient.registers("s", A);
+        List.of(patient, provider(0, "s", B)).forEach(StreamClient::losesStream);
+
+        assertListedAfter(59_000, A, B);
+        assertListedAfter(2_000);
+    }
+
+    @Test
+    void theOtherProvidersArePingedAtOnceSoThatASilentOutageKeepsTheFirst() {
+        List<StreamClient> clients = List.of(provider(0, "s", A), provider(1, "s", B), provider(2, "s", C));
+        StreamClient unrelated = provider(1, "t", "10.0.0.4:80");
+        List<StreamClient> pinged = new ArrayList<>();
+        for (StreamClient each : List.of(clients.get(1), clients.get(2), unrelated)) {
+            each.client().connection(new ClientConnection() {
+                @Override
+                public void ping() {
+                    pinged.add(each);
+                }
+            });
+        }
+
+        clients.get(0).losesStream();
+        cluster.pass(800);
+        assertThat(pinged).containsExactlyInAnyOrder(clients.get(1), clients.get(2));
+        cluster.pass(3_000);
+        List.copyOf(pinged).forEach(StreamClient::losesStream);
+
+        assertListedAfter(30_000, A, B, C);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void theLibraryOfANacosClientOutlivesItsMember(boolean restarts) {
+        provider(1, "s", B);
+        provider(1, "s", C);
+        register(Kind.QUICK_NACOS, A);
+        loseMember(restarts);
+
+        assertListedAfter(25_000, A, B, C);
+        assertListedAfter(12_000, B, C);
+    }
+
     private void loseMember(boolean restarts) {
         if (restarts) {
             restart();
@@ -231,12 +280,12 @@ class MissingClientsTest {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void aGracePeriodThatTheUserHasSetOutlivesItsMember(boolean restarts) {
-        cluster.node(0).provider(A, 30_000).registers("s", A);
+    void aShortGracePeriodThatTheUserHasSetOutlivesItsMember(boolean restarts) {
+        cluster.node(0).provider(A, 4_000).registers("s", A);
         register(Kind.SESSION, B);
         loseMember(restarts);
-        assertListedAfter(29_000, A, B);
-        assertListedAfter(3_000, B);
+        assertListedAfter(3_000, A, B);
+        assertListedAfter(15_000, B);
     }
 
     @ParameterizedTest

@@ -90,6 +90,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
             refuse(parts.clients().tooMany(client.info().principal()));
             return;
         }
+        client.connection(out().connection());
         UnservedFeature unserved = setup.unserved();
         if (unserved != null) {
             log.warn(

@@ -276,6 +276,7 @@ final class Handshake {
             ReplyWriter replies) {
         boolean isChosen = hello.getGracePeriodIsFixed() || hello.getGracePeriodMs() != EvictionRule.DEFAULT_GRACE_MS;
         client.chosenGraceMs(isChosen ? (Long) gracePeriodMs : null);
+        client.connection(out.connection());
         out.send(ServerMessage.newBuilder().setWelcome(welcome).build());
         replies.ok(requestId, 0);
         StreamRegistrations registrations = isConnectionBased()

@@ -39,7 +39,7 @@ class RedirectTest {
     void anIsolatedMemberSendsAClientAwayAndKeepsItsInstanceIfItReturns(String version) {
         otherMember = MemberView.State.LOST;
         server.clients.changeSituation(
-                former -> new Situation(former.isStarting(), false, false, /* isIsolated= */ true, false, false));
+                former -> new Situation(former.isStarting(), false, false, /* isIsolated= */ true, 0, false));
         NacosWireServer.Client client = server.client(version);
         client.register("orders", "127.0.0.9");
         server.loops.advance(19_000);
