@@ -115,8 +115,8 @@ public final class RosterClientBuilder {
     /**
      * Sets how long the server keeps the client's ephemeral instances after its connection breaks. If the client
      * reconnects in time, subscribers notice nothing. With zero, the instances are removed as soon as the connection
-     * breaks. The server caps the value at its {@code --max-grace-period}. Default: 5 s, or 60 s if most instances of
-     * a service lose their connections together and still accept calls.
+     * breaks. The server caps the value at its {@code --max-grace-period}. Default: 5 s. If most instances of a service
+     * lose their connections together and still accept calls, they stay for at least 60 s, unless you set 5 s or less.
      *
      * <p>The instances of a crashed application are usually removed at once, because the server detects that their
      * ports have closed. They stay for the grace period if it cannot detect that, for example when the host is
