@@ -259,7 +259,7 @@ final class Link {
         // A member that is down can have another reason later, such as a certificate that has expired.
         if ((wasConnected || calls.route() == null) && reported.size() < MAX_REPORTED && reported.add(reason)) {
             // The servers of a new cluster start one after the other.
-            // The first text is that of GrpcTransport, and the second that of gRPC.
+            // Fixed text: it matches the reasons of GrpcTransport and of gRPC.
             boolean isLate = runs.mirror() == null && reason.matches("(?s).*(refused|resolve host).*");
             log.atLevel(isLate ? Level.INFO : Level.WARN).log("member {} is not connected: {}", member, reason);
         }
