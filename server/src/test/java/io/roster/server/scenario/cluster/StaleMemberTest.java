@@ -70,9 +70,9 @@ class StaleMemberTest extends Sites {
         Path file = Files.writeString(files.resolve("limit.yaml"), "limit: 1");
         List<Site> members = cluster(ports, SETTINGS);
         Site other = members.get(0);
-        assertThat(get(other, "/health/quorum").statusCode())
-                .as("without a log")
-                .isEqualTo(200);
+        eventually(() -> assertThat(get(other, "/health/quorum").statusCode())
+                .as("before the first write")
+                .isEqualTo(200));
         other.roster("config", "apply", files.toString(), "--owner=pay");
         other.publish("reverted", "a");
         other.publish("reverted", "b");
