@@ -11,6 +11,7 @@ import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.Program;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
+import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +21,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,11 +42,10 @@ class SilentMemberTest extends Sites {
     @Test
     void aDrainNamesTheRemedyAndSucceedsAfterIt() throws Exception {
         List<Site> members =
-                cluster(ports, Map.of(Setting.PARTITION_GRACE, 3_600_000, Setting.DEREGISTRATION_WAIT, 30_000));
+                besideASilentMember(Map.of(Setting.PARTITION_GRACE, 3_600_000, Setting.DEREGISTRATION_WAIT, 30_000));
         Site asked = members.get(0);
         Program provider = provider(asked);
         asked.mirror(Site.Api.ROSTER.at(site("source").port()));
-        silenceLast(members);
 
         for (String drain : DRAINS) {
             assertThat(drain(asked, drain))
@@ -72,12 +73,11 @@ class SilentMemberTest extends Sites {
 
     @Test
     void aDrainSucceedsAfterThePartitionGrace() throws Exception {
-        List<Site> members = cluster(ports, Map.of(Setting.NODE_LOSS_GRACE, 500, Setting.PARTITION_GRACE, 1_000));
+        List<Site> members = besideASilentMember(Map.of(Setting.NODE_LOSS_GRACE, 500, Setting.PARTITION_GRACE, 1_000));
         Site asked = members.get(0);
         provider(asked);
         Program consumer =
                 opened(new Program(members.get(1), "127.0.0.22", "web")).subscribes("orders");
-        silenceLast(members);
 
         Site.eventually(() -> assertThat(run(asked, "subscribers orders")).contains("warning: server " + silent));
 
@@ -115,22 +115,28 @@ class SilentMemberTest extends Sites {
                 .registers("billing", 2, "b");
     }
 
-    /** Its cluster port neither answers nor refuses connections. */
-    private void silenceLast(List<Site> members) throws IOException {
-        // The Raft log begins with all members.
-        Site.eventually(() -> members.get(0).publish("first", "1"));
-        members.get(2).close();
-        // A member is also lost just before the first refused connection is noticed.
-        awaitState(members, MemberView.State.ENDED);
+    /**
+     * Returns the two other members. The last one's cluster port neither responds nor refuses connections. They start after
+     * it has gone, since they would remember its stop.
+     */
+    private List<Site> besideASilentMember(Map<Setting, Object> settings) throws IOException {
+        List<Site> all = cluster(ports, settings);
+        Site.eventually(() -> all.get(0).publish("first", "1"));
+        all.forEach(Site::close);
         opened(new ServerSocket(ports.get(2), 1_000, InetAddress.getLoopbackAddress()));
-        awaitState(members, MemberView.State.LOST);
-    }
-
-    private void awaitState(List<Site> members, MemberView.State state) {
-        for (Site member : members.subList(0, 2)) {
+        List<Site> members = ports.subList(0, 2).stream()
+                .map(port ->
+                        CompletableFuture.supplyAsync(() -> member(port, ports, settings), Threads.oneEach("start")))
+                .toList()
+                .stream()
+                .map(started -> opened(started.join()))
+                .toList();
+        for (Site member : members) {
             Site.eventually(() -> assertThat(member.parts().members().all())
-                    .anyMatch(each -> each.name().equals(silent) && each.state() == state));
+                    .anyMatch(each -> each.name().equals(silent) && each.state() == MemberView.State.LOST));
+            member.awaitDurableData();
         }
+        return members;
     }
 
     /** All that a command prints, and then its exit code. */
