@@ -70,7 +70,8 @@ final class DyingProviders implements Closeable {
         }
 
         Duration of(ClientKind kind) {
-            int seconds = kind == ClientKind.SDK ? sdk : kind == ClientKind.NACOS_2 ? nacos : lease;
+            int ofNacos = kind == ClientKind.NACOS_2 ? nacos : lease;
+            int seconds = kind == ClientKind.SDK ? sdk : ofNacos;
             return Duration.ofSeconds(seconds).plus(TOLERANCE);
         }
     }

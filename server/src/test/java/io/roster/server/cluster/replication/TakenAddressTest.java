@@ -53,9 +53,9 @@ class TakenAddressTest {
     }
 
     private static StreamClient register(TestNode node, Kind kind, String service, String address) {
-        StreamClient client = kind == Kind.SESSION
-                ? node.providerInProcess(service + '@' + address)
-                : node.nacosProvider(kind == Kind.NACOS ? "" : "Nacos-Java-Client:v2.5.1");
+        String library = kind == Kind.NACOS ? "" : "Nacos-Java-Client:v2.5.1";
+        StreamClient client =
+                kind == Kind.SESSION ? node.providerInProcess(service + '@' + address) : node.nacosProvider(library);
         client.registers(service, address);
         return client;
     }
