@@ -132,9 +132,9 @@ public enum Setting {
             "40000",
             ValueType.millis(0, 3_600_000),
             "Grace period of a disconnected Nacos gRPC client: its instances stay listed this long if they"
-                    + " still accept connections. The Python client needs 30 s to register again. Unless you set"
-                    + " this, the clients for Java and Go get 20 s. Shorten it if a"
-                    + " proxy accepts connections for applications that have stopped. Requires check-lost-clients."),
+                    + " still accept connections. Unless you set this, Java and Go clients get 20 s. Python needs"
+                    + " 30 s. Shorten it if a proxy accepts connections for stopped applications. Requires"
+                    + " check-lost-clients."),
     DATA_DIR(
             Group.SERVER,
             "",
