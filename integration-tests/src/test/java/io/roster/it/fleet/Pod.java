@@ -46,7 +46,7 @@ final class Pod implements Closeable {
         ip(List.of(), "route add %s/32 dev %s src %s".formatted(ip, link, Firewall.GATEWAY));
     }
 
-    /** Its addresses vanish. No peer is told: what still runs in the pod can no longer send anything. */
+    /** Removes its addresses. Peers get no reset, because processes in the pod can no longer send packets. */
     @Override
     public synchronized void close() throws IOException {
         if (!isClosed) {

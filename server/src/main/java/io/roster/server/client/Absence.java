@@ -51,12 +51,12 @@ public final class Absence {
     /** The deadline of the last wait, once that has begun. */
     private long deadlineMs = NEVER;
 
-    /** Creates the absence of a client that was heard until it began. */
+    /** Creates an absence that begins with the client's last message. */
     public Absence(Cause cause, long sinceMs) {
         this(cause, sinceMs, sinceMs);
     }
 
-    /** Creates an absence that the server has noticed some time after it last heard the client. */
+    /** Creates an absence that the server has noticed some time after the client's last message. */
     public Absence(Cause cause, long sinceMs, long heardMs) {
         this.cause = cause;
         this.sinceMs = sinceMs;

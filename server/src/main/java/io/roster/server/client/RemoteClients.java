@@ -84,7 +84,7 @@ public final class RemoteClients {
         }
     }
 
-    /** When the member was last heard before its connection ended; {@link Long#MAX_VALUE} if it never was. */
+    /** The time of the last message before the connection ended; {@link Long#MAX_VALUE} if none has ended. */
     public long heardMs() {
         return heardMs;
     }

@@ -94,7 +94,7 @@ final class LostRuns {
         hasEnded = true;
     }
 
-    /** Another member says so. That counts only if this server has started too late to know better. */
+    /** Another member reports the end. This counts only if this server has not reached the member since its start. */
     void onEndedElsewhere() {
         hasEnded |= !wasReached;
     }
