@@ -94,7 +94,10 @@ class ReleasedJournalsTest {
                 .singleElement()
                 .satisfies(client -> {
                     assertThat(client.getPortsList()).isEqualTo(released.get(0).getPortsList());
-                    assertThat(client.getChosenGraceMs()).isEqualTo(CrashRecorder.GRACE_PERIOD.toMillis());
+                    assertThat(client.getGracePeriodMs()).isEqualTo(CrashRecorder.GRACE_PERIOD.toMillis());
+                    assertThat(client.hasChosenGraceMs())
+                            .as("a grace period above the default does not end the protection in an outage")
+                            .isFalse();
                 });
     }
 
