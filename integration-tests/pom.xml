@@ -99,12 +99,12 @@ SPDX-License-Identifier: Apache-2.0
       <version>${jacoco.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only to compile NacosScenario, which runs in a process of its own with the jars of several versions. -->
+    <!-- Only to compile NacosScenario and NacosLibrary, which run in processes of their own with the jars of a version. -->
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
       <artifactId>nacos-client</artifactId>
       <version>3.0.3</version>
-      <scope>test</scope>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -66,6 +66,34 @@ public interface AsyncConfigs {
     }
 
     /**
+     * Publishes a configuration with a message for its history, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, String)
+     */
+    default CompletableFuture<Long> publishAsync(ConfigName name, String content, String message) {
+        return publishAsync(name, content);
+    }
+
+    /**
+     * Publishes a configuration of the default group with a message, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, String)
+     */
+    default CompletableFuture<Long> publishAsync(String dataId, String content, String message) {
+        return publishAsync(ConfigName.of(dataId), content, message);
+    }
+
+    /**
+     * Publishes a configuration with a message if it still has the expected revision, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, long, String)
+     */
+    default CompletableFuture<Long> publishAsync(
+            ConfigName name, String content, long expectedRevision, String message) {
+        return publishAsync(name, content, expectedRevision);
+    }
+
+    /**
      * Deletes a configuration without blocking.
      *
      * @see Configs#delete(ConfigName)

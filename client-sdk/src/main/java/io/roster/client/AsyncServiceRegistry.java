@@ -119,6 +119,24 @@ public interface AsyncServiceRegistry {
     }
 
     /**
+     * Gets the healthy or the unhealthy instances in a view of a service without blocking.
+     *
+     * @see ServiceRegistry#selectInstances(ServiceName, View, boolean)
+     */
+    default CompletableFuture<List<Instance>> selectInstancesAsync(ServiceName service, View view, boolean healthy) {
+        return selectInstancesAsync(service, healthy).thenApply(all -> ViewDefaults.filter(all, view, healthy));
+    }
+
+    /**
+     * Selects a healthy instance in a view of a service by weight, without blocking.
+     *
+     * @see ServiceRegistry#selectOneHealthyInstance(ServiceName, View)
+     */
+    default CompletableFuture<Optional<Instance>> selectOneHealthyInstanceAsync(ServiceName service, View view) {
+        return selectInstancesAsync(service, view, true).thenApply(ViewDefaults::chooseAtRandom);
+    }
+
+    /**
      * Subscribes a listener to a view of a service without blocking.
      *
      * @see ServiceRegistry#subscribe(ServiceName, View, ServiceListener)

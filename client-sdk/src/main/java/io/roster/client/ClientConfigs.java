@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.roster.client.internal.config.ConfigCache;
 import io.roster.client.internal.config.ConfigMessages;
 import io.roster.client.internal.config.ConfigSubscriptions;
+import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
@@ -65,22 +66,47 @@ final class ClientConfigs implements Configs, AsyncConfigs {
 
     @Override
     public long publish(ConfigName name, String content) {
-        return answers.await(calls.submit(new Publish(name.within(namespace), content, null)));
+        return answers.await(submitPublish(name, content, null, ""));
     }
 
     @Override
     public CompletableFuture<Long> publishAsync(ConfigName name, String content) {
-        return answers.handOff(calls.submit(new Publish(name.within(namespace), content, null)));
+        return answers.handOff(submitPublish(name, content, null, ""));
+    }
+
+    @Override
+    public long publish(ConfigName name, String content, String message) {
+        return answers.await(submitPublish(name, content, null, message));
+    }
+
+    @Override
+    public CompletableFuture<Long> publishAsync(ConfigName name, String content, String message) {
+        return answers.handOff(submitPublish(name, content, null, message));
     }
 
     @Override
     public long publish(ConfigName name, String content, long expectedRevision) {
-        return answers.await(calls.submit(new Publish(name.within(namespace), content, expectedRevision)));
+        return answers.await(submitPublish(name, content, expectedRevision, ""));
     }
 
     @Override
     public CompletableFuture<Long> publishAsync(ConfigName name, String content, long expectedRevision) {
-        return answers.handOff(calls.submit(new Publish(name.within(namespace), content, expectedRevision)));
+        return answers.handOff(submitPublish(name, content, expectedRevision, ""));
+    }
+
+    @Override
+    public long publish(ConfigName name, String content, long expectedRevision, String message) {
+        return answers.await(submitPublish(name, content, expectedRevision, message));
+    }
+
+    @Override
+    public CompletableFuture<Long> publishAsync(
+            ConfigName name, String content, long expectedRevision, String message) {
+        return answers.handOff(submitPublish(name, content, expectedRevision, message));
+    }
+
+    private Call<Long> submitPublish(ConfigName name, String content, @Nullable Long expectedRevision, String message) {
+        return calls.submit(new Publish(name.within(namespace), content, expectedRevision, message));
     }
 
     @Override
@@ -122,6 +148,11 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         }
 
         @Override
+        protected boolean isRead() {
+            return true;
+        }
+
+        @Override
         protected void sendOn(Session session) {
             request(session, ConfigGrpc.getGetMethod(), ConfigMessages.get(name, labels, session), this::onReceived);
         }
@@ -130,7 +161,7 @@ final class ClientConfigs implements Configs, AsyncConfigs {
             if (answer().isDone()) {
                 return;
             }
-            cache.onReceived(name);
+            cache.onReceived(name, version);
             subscriptions.onRead(name, version);
             answer().complete(ConfigMessages.config(version));
         }
@@ -155,11 +186,11 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         }
 
         @Override
-        protected void onRefusal(Status status) {
+        protected void onRefusal(Status status, long retryAfterMs) {
             if (status.getCode() == Status.Code.NOT_FOUND) {
                 onReceived(ConfigMessages.ABSENT);
             } else {
-                super.onRefusal(status);
+                super.onRefusal(status, retryAfterMs);
             }
         }
     }
@@ -168,13 +199,15 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         private final ConfigName name;
         private final String content;
         private final @Nullable Long expectedRevision;
+        private final String message;
         private boolean isSent;
 
-        Publish(ConfigName name, String content, @Nullable Long expectedRevision) {
+        Publish(ConfigName name, String content, @Nullable Long expectedRevision, String message) {
             super("publish the configuration " + name, timeoutMs);
             this.name = name;
             this.content = content;
             this.expectedRevision = expectedRevision;
+            this.message = message;
         }
 
         @Override
@@ -182,6 +215,7 @@ final class ClientConfigs implements Configs, AsyncConfigs {
             PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder()
                     .setKey(ConfigMessages.key(name))
                     .setContent(content)
+                    .setMessage(message)
                     .setRequestKey(requestKey());
             if (expectedRevision != null) {
                 if (isSent) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a client.
  *
+ * @param isTimeoutSet whether the user has set the timeout, so that the client's own start counts against it
  * @param gracePeriodMs how long the server keeps the client's instances after its connection breaks
  * @param isGracePeriodFixed whether the user has set that time, so that the server does not prolong it in an outage
  * @param listenerExecutor null means a thread of the client's own
@@ -26,6 +27,7 @@ record ClientSettings(
         String namespace,
         Map<String, String> labels,
         long timeoutMs,
+        boolean isTimeoutSet,
         long gracePeriodMs,
         boolean isGracePeriodFixed,
         Lifetime lifetime,
@@ -34,7 +36,8 @@ record ClientSettings(
         @Nullable Path cacheDirectory,
         boolean cachesSecrets,
         boolean startsOffline,
-        boolean subscribesOffline) {
+        boolean subscribesOffline,
+        boolean subscribesImplicitly) {
     private static final int MAX_LABELS = 32;
 
     static final long DEFAULT_TIMEOUT_MS = 5_000;

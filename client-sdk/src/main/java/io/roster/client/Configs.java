@@ -76,6 +76,29 @@ public interface Configs {
     }
 
     /**
+     * Publishes a configuration with a message for its history; see {@link #publish(ConfigName, String)}. Another
+     * implementation of this interface ignores the message unless it overrides this method.
+     *
+     * @param message why it is published, in at most 1,024 characters
+     */
+    default long publish(ConfigName name, String content, String message) {
+        return publish(name, content);
+    }
+
+    /** Publishes a configuration of the default group with a message; see {@link #publish(ConfigName, String, String)}. */
+    default long publish(String dataId, String content, String message) {
+        return publish(ConfigName.of(dataId), content, message);
+    }
+
+    /**
+     * Publishes a configuration with a message, if it still has the expected revision; see
+     * {@link #publish(ConfigName, String, long)} and {@link #publish(ConfigName, String, String)}.
+     */
+    default long publish(ConfigName name, String content, long expectedRevision, String message) {
+        return publish(name, content, expectedRevision);
+    }
+
+    /**
      * Deletes a configuration. Returns normally if it does not exist. After {@link RosterException.Code#TIMEOUT}, it
      * may or may not have been deleted.
      */

@@ -78,6 +78,23 @@ public record Instance(
         return new Builder(ip, port);
     }
 
+    /** Returns a builder with the address and all other values of this instance. */
+    public Builder toBuilder() {
+        return builder(ip, port)
+                .cluster(cluster)
+                .weight(weight)
+                .enabled(enabled)
+                .healthy(healthy)
+                .ephemeral(ephemeral)
+                .metadata(metadata);
+    }
+
+    /** Returns {@code host:port} for a URL or a gRPC target, with an IPv6 address in brackets: {@code [::1]:8080}. */
+    public String address() {
+        boolean needsBrackets = ip.contains(":") && !ip.startsWith("[");
+        return (needsBrackets ? "[" + ip + "]" : ip) + ":" + port;
+    }
+
     /** Builds an instance. Not thread-safe. */
     public static final class Builder {
         private final String ip;

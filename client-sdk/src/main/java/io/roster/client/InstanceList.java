@@ -71,6 +71,11 @@ public final class InstanceList extends AbstractList<Instance> implements Random
         return instances.size();
     }
 
+    @Override
+    public Object[] toArray() {
+        return instances.toArray();
+    }
+
     /** Returns the flags of this list as an immutable set, which is empty in normal operation. */
     public Set<Condition> conditions() {
         return conditions;

@@ -5,7 +5,6 @@ package io.roster.client;
 import io.roster.client.internal.cache.LocalCache;
 import io.roster.client.internal.config.ConfigCache;
 import io.roster.client.internal.config.ConfigSubscriptions;
-import io.roster.client.internal.lookup.Balancers;
 import io.roster.client.internal.lookup.Lookups;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.registration.Heartbeats;
@@ -42,9 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (RosterClient client = RosterClient.connect("127.0.0.1:8848")) {
  *     client.registerInstance("orders", "10.0.0.7", 8080);
- *     client.subscribe("payments", event -> System.out.println("payments: " + event.instances()));
  *     client.selectOneHealthyInstance("payments").ifPresent(payments -> {
- *         System.out.println("calling " + payments.ip() + ":" + payments.port());
+ *         System.out.println("calling " + payments.address());
  *     });
  *     serveUntilStopped();
  * }
@@ -69,7 +67,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private final Lookups lookups;
     private final Connector connector;
     private final GracefulShutdown shutdown;
-    private final Balancers balancers = new Balancers();
+    private final ServiceReads reads;
 
     RosterClient(
             ClientSettings settings,
@@ -85,6 +83,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         String namespace = settings.namespace();
         calls = new Calls(
                 loop,
+                settings.isTimeoutSet() ? loop::schedule : loop::scheduleExcludingStart,
                 settings.timeoutMs(),
                 settings.subscribesOffline(),
                 () -> serverStatus().summary());
@@ -95,7 +94,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         subscriptions = new Subscriptions(loop, calls, cache, listeners, random, namespace);
         configSubscriptions =
                 new ConfigSubscriptions(loop, calls, configCache, listeners, settings.configLabels(), random);
-        lookups = new Lookups(calls, cache, settings.timeoutMs(), namespace);
+        lookups = new Lookups(loop, calls, cache, settings.timeoutMs(), namespace);
+        reads = new ServiceReads(subscriptions, lookups, settings.subscribesImplicitly());
         Heartbeats heartbeats =
                 settings.lifetime() == Lifetime.HEARTBEATS ? new Heartbeats(loop, registrations, namespace) : null;
         SessionRestorer parts =
@@ -155,52 +155,72 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
 
     @Override
     public InstanceList getAllInstances(ServiceName service) {
-        return answers.await(list(service));
+        return answers.await(reads.list(key(service, View.ALL)));
     }
 
     @Override
     public CompletableFuture<InstanceList> getAllInstancesAsync(ServiceName service) {
-        return answers.handOff(list(service));
+        return answers.handOff(reads.list(key(service, View.ALL)));
     }
 
     @Override
     public List<Instance> selectInstances(ServiceName service, boolean healthy) {
-        return answers.await(list(service)).select(healthy);
+        return selectInstances(service, View.ALL, healthy);
+    }
+
+    @Override
+    public List<Instance> selectInstances(ServiceName service, View view, boolean healthy) {
+        return answers.await(reads.list(key(service, view))).select(healthy);
     }
 
     @Override
     public CompletableFuture<List<Instance>> selectInstancesAsync(ServiceName service, boolean healthy) {
-        return answers.handOff(list(service).thenApply(list -> list.select(healthy)));
+        return selectInstancesAsync(service, View.ALL, healthy);
+    }
+
+    @Override
+    public CompletableFuture<List<Instance>> selectInstancesAsync(ServiceName service, View view, boolean healthy) {
+        return answers.handOff(reads.list(key(service, view)).thenApply(list -> list.select(healthy)));
     }
 
     @Override
     public Optional<Instance> selectOneHealthyInstance(ServiceName service) {
-        return balancers.next(whole(service), answers.await(list(service)));
+        return selectOneHealthyInstance(service, View.ALL);
+    }
+
+    @Override
+    public Optional<Instance> selectOneHealthyInstance(ServiceName service, View view) {
+        return answers.await(reads.choose(key(service, view)));
     }
 
     @Override
     public CompletableFuture<Optional<Instance>> selectOneHealthyInstanceAsync(ServiceName service) {
-        return answers.handOff(list(service).thenApply(list -> balancers.next(whole(service), list)));
+        return selectOneHealthyInstanceAsync(service, View.ALL);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Instance>> selectOneHealthyInstanceAsync(ServiceName service, View view) {
+        return answers.handOff(reads.choose(key(service, view)));
     }
 
     @Override
     public void subscribe(ServiceName service, View view, ServiceListener listener) {
-        answers.await(subscriptions.subscribe(new SubscriptionKey(whole(service), view), listener));
+        answers.await(subscriptions.subscribe(key(service, view), listener));
     }
 
     @Override
     public CompletableFuture<Void> subscribeAsync(ServiceName service, View view, ServiceListener listener) {
-        return answers.handOff(subscriptions.subscribe(new SubscriptionKey(whole(service), view), listener));
+        return answers.handOff(subscriptions.subscribe(key(service, view), listener));
     }
 
     @Override
     public void unsubscribe(ServiceName service, View view, ServiceListener listener) {
-        answers.await(subscriptions.unsubscribe(new SubscriptionKey(whole(service), view), listener));
+        answers.await(subscriptions.unsubscribe(key(service, view), listener));
     }
 
     @Override
     public CompletableFuture<Void> unsubscribeAsync(ServiceName service, View view, ServiceListener listener) {
-        return answers.handOff(subscriptions.unsubscribe(new SubscriptionKey(whole(service), view), listener));
+        return answers.handOff(subscriptions.unsubscribe(key(service, view), listener));
     }
 
     @Override
@@ -257,7 +277,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
      * client is subscribed to {@link View#ALL} of the service and has received a list.
      */
     public Optional<InstanceList> subscribedInstances(ServiceName service) {
-        return Optional.ofNullable(subscriptions.list(whole(service)));
+        return Optional.ofNullable(subscriptions.list(key(service, View.ALL)));
     }
 
     /**
@@ -304,9 +324,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         return subscriptions.whenListed(whole(service), change, settings.timeoutMs());
     }
 
-    private CompletableFuture<InstanceList> list(ServiceName service) {
-        InstanceList known = subscriptions.list(whole(service));
-        return known == null ? lookups.list(whole(service)) : CompletableFuture.completedFuture(known);
+    private SubscriptionKey key(ServiceName service, View view) {
+        return new SubscriptionKey(whole(service), view);
     }
 
     private ServiceName whole(ServiceName service) {

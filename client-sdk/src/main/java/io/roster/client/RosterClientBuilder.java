@@ -2,17 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
-import io.grpc.TlsChannelCredentials;
 import io.roster.client.internal.cache.CacheKey;
 import io.roster.client.internal.loop.ThreadEventLoop;
 import io.roster.client.internal.registration.Registrations.Lifetime;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
+import io.roster.client.internal.session.TlsChannels;
 import io.roster.client.internal.session.TokenFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -42,6 +43,7 @@ public final class RosterClientBuilder {
     private String app = "";
     private String namespace = "public";
     private long timeoutMs = ClientSettings.DEFAULT_TIMEOUT_MS;
+    private boolean isTimeoutSet;
     private long gracePeriodMs = ClientSettings.DEFAULT_GRACE_PERIOD_MS;
     private boolean isGracePeriodFixed;
     private Lifetime lifetime = Lifetime.CONNECTION;
@@ -52,6 +54,7 @@ public final class RosterClientBuilder {
     private boolean cachesSecrets;
     private boolean startsOffline;
     private boolean subscribesOffline;
+    private boolean subscribesImplicitly = true;
 
     /** Who the client's certificate says it is; empty without one. */
     private String certificateOwner = "";
@@ -72,7 +75,7 @@ public final class RosterClientBuilder {
             for (String address : list.split(",", -1)) {
                 servers.add(ServerAddress.parse(address));
                 if (address.strip().startsWith("https://") && channels.equals(ChannelFactory.PLAINTEXT)) {
-                    channels = ChannelFactory.secured(TlsChannelCredentials.create());
+                    channels = TlsChannels.withTrustStore();
                 }
             }
         }
@@ -105,9 +108,10 @@ public final class RosterClientBuilder {
 
     /**
      * Sets how long each operation waits for a server, including the time to connect. It must be at least 1 ms.
-     * Default: 5 s.
+     * Default: 5 s, plus the time that a new client needs to load its classes, which is long with little CPU.
      */
     public RosterClientBuilder timeout(Duration value) {
+        isTimeoutSet = true;
         timeoutMs = value.toMillis();
         return this;
     }
@@ -168,7 +172,7 @@ public final class RosterClientBuilder {
      * @throws RosterException INVALID_ARGUMENT if the file is unreadable or invalid
      */
     public RosterClientBuilder tls(Path authorities) {
-        return secured("the CA file", () -> TlsChannelCredentials.newBuilder().trustManager(authorities.toFile()));
+        return secured("the CA file", () -> TlsChannels.of(Files.readAllBytes(authorities)));
     }
 
     /**
@@ -183,10 +187,9 @@ public final class RosterClientBuilder {
      */
     public RosterClientBuilder tls(Path certificate, Path key, Path authorities) {
         return secured("the certificate, key or CA file", () -> {
-            certificateOwner = owner(Files.readAllBytes(certificate));
-            return TlsChannelCredentials.newBuilder()
-                    .trustManager(authorities.toFile())
-                    .keyManager(certificate.toFile(), key.toFile());
+            byte[] chain = Files.readAllBytes(certificate);
+            certificateOwner = owner(chain);
+            return TlsChannels.of(chain, Files.readAllBytes(key), Files.readAllBytes(authorities));
         });
     }
 
@@ -199,19 +202,10 @@ public final class RosterClientBuilder {
      * @throws RosterException INVALID_ARGUMENT if the managers cannot be used now
      */
     public RosterClientBuilder tls(Supplier<KeyManager[]> keys, Supplier<TrustManager[]> trust) {
-        // A context of its own for each connection: a resumed TLS session would keep the former certificate.
-        ChannelFactory tls = address -> {
-            TlsChannelCredentials.Builder credentials =
-                    TlsChannelCredentials.newBuilder().trustManager(trust.get());
-            KeyManager[] own = keys.get();
-            if (own.length > 0) {
-                credentials.keyManager(own);
-            }
-            return ChannelFactory.secured(credentials.build()).open(address);
-        };
         try {
-            tls.open(new ServerAddress("127.0.0.1", 1)).shutdownNow();
-            certificateOwner = owners(keys.get());
+            KeyManager[] present = keys.get();
+            TlsChannels.of(present, trust.get()).checked();
+            certificateOwner = owners(present);
         } catch (CertificateException | RuntimeException unusable) {
             throw new RosterException(
                     RosterException.Code.INVALID_ARGUMENT,
@@ -219,7 +213,7 @@ public final class RosterClientBuilder {
                     "tls",
                     unusable);
         }
-        channels = tls;
+        channels = address -> TlsChannels.of(keys.get(), trust.get()).open(address);
         return this;
     }
 
@@ -250,23 +244,25 @@ public final class RosterClientBuilder {
     }
 
     private interface Reading {
-        TlsChannelCredentials.Builder read() throws IOException;
+        TlsChannels read() throws IOException;
     }
 
     private RosterClientBuilder secured(String what, Reading reading) {
         try {
-            ChannelFactory tls = ChannelFactory.secured(reading.read().build());
-            // Only opening a channel checks the files.
-            tls.open(new ServerAddress("127.0.0.1", 1)).shutdownNow();
-            channels = tls;
+            channels = reading.read().checked();
             return this;
         } catch (IOException | RuntimeException unusable) {
             throw new RosterException(
                     RosterException.Code.INVALID_ARGUMENT,
-                    "tls: " + what + " cannot be used: " + unusable.getMessage() + " (expected: PEM format)",
+                    "tls: " + what + " cannot be used: " + reason(unusable) + " (expected: PEM format)",
                     "tls",
                     unusable);
         }
+    }
+
+    /** The message of such an exception is often only the path. */
+    private static @Nullable String reason(Exception failure) {
+        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
     }
 
     /**
@@ -348,6 +344,15 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Sets whether {@link RosterClient#selectOneHealthyInstance(ServiceName)} subscribes to its service by itself. With
+     * false, each call asks the server, unless the application has subscribed. Default: true.
+     */
+    public RosterClientBuilder implicitSubscriptions(boolean isEnabled) {
+        subscribesImplicitly = isEnabled;
+        return this;
+    }
+
+    /**
      * Creates the client, which you must close. It connects in the background, so this method succeeds without a
      * server.
      *
@@ -367,6 +372,7 @@ public final class RosterClientBuilder {
                 namespace,
                 labels,
                 timeoutMs,
+                isTimeoutSet,
                 gracePeriodMs,
                 isGracePeriodFixed,
                 lifetime,
@@ -375,7 +381,8 @@ public final class RosterClientBuilder {
                 localCache == null ? null : localCache.resolve(cacheName()),
                 cachesSecrets,
                 startsOffline,
-                subscribesOffline);
+                subscribesOffline,
+                subscribesImplicitly);
     }
 
     private String cacheName() {

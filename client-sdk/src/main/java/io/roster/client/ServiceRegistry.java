@@ -134,9 +134,26 @@ public interface ServiceRegistry {
     }
 
     /**
-     * Selects a healthy instance by smooth weighted round robin, so that each instance is returned in proportion to its
-     * weight. It chooses from {@link #selectInstances(ServiceName, boolean)}, even during an outage. Subscribe to the
-     * service first, or each call sends a request.
+     * Returns the healthy or the unhealthy instances in a view of a service. It uses a subscription to the same view, and
+     * otherwise asks the server; see {@link #selectInstances(ServiceName, boolean)}.
+     */
+    default List<Instance> selectInstances(ServiceName service, View view, boolean healthy) {
+        return ViewDefaults.filter(selectInstances(service, healthy), view, healthy);
+    }
+
+    /** Returns instances in a view of a service of the default group; see {@link #selectInstances(ServiceName, View, boolean)}. */
+    default List<Instance> selectInstances(String service, View view, boolean healthy) {
+        return selectInstances(ServiceName.of(service), view, healthy);
+    }
+
+    /**
+     * Selects a healthy instance in proportion to its weight. Instances with equal weights take turns. It also works
+     * during an outage, from the last known list.
+     *
+     * <p>The first call asks the server, and subscribes to the service. Later calls choose from memory, without a lock,
+     * until five minutes pass without a call. No other method uses that subscription. Each call asks the server if the
+     * service has no healthy instance, if the client cannot subscribe, or if it follows 500 other lists in this way; see
+     * also {@link RosterClientBuilder#implicitSubscriptions}. If the application has subscribed, its list is used.
      *
      * @return the instance, or empty if no healthy instance has a weight above 0
      */
@@ -150,10 +167,26 @@ public interface ServiceRegistry {
         return selectOneHealthyInstance(ServiceName.of(service));
     }
 
+    /** Selects a healthy instance in a view of a service by weight; see {@link #selectOneHealthyInstance(ServiceName)}. */
+    default Optional<Instance> selectOneHealthyInstance(ServiceName service, View view) {
+        return ViewDefaults.chooseAtRandom(selectInstances(service, view, true));
+    }
+
+    /**
+     * Selects a healthy instance in a view of a service of the default group; see
+     * {@link #selectOneHealthyInstance(ServiceName)}.
+     */
+    default Optional<Instance> selectOneHealthyInstance(String service, View view) {
+        return selectOneHealthyInstance(ServiceName.of(service), view);
+    }
+
     /**
      * Subscribes a listener to the list of a service, which need not exist yet. The listener receives the list and
      * every change of it, across reconnects, until it is unsubscribed or the client is closed. The first list may
      * arrive after this method has returned. Subscribing an equal listener again has no effect.
+     *
+     * <p>If no server responds, the subscription starts with the stale list of an earlier lookup or subscription of the
+     * same view, if the client still has it in memory.
      *
      * @param view the part of the list that the listener receives
      * @throws RosterException RESOURCE_EXHAUSTED at a limit of the server, or at the client's limit of 10,000 service
@@ -241,7 +274,7 @@ public interface ServiceRegistry {
      */
     ServicePage getServices(String namePrefix, int pageSize, String pageToken);
 
-    /** The services that this client is subscribed to, sorted. Sends no request. */
+    /** The services that the application has subscribed to, sorted. Sends no request. */
     List<ServiceName> getSubscribedServices();
 
     /** The state of this client's connection. Sends no request. */

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.roster.client.RosterException.Code;
 import io.roster.proto.v1.ClientMessage.BodyCase;
+import io.roster.proto.v1.Configuration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,54 @@ final class ClientMessagesTest {
         logger.setLevel(null);
         logger.detachAppender(log);
         network.close();
+    }
+
+    @Test
+    void veryFrequentLookupsGetOneHint() {
+        lookUp(999);
+        network.advance(10_000);
+        lookUp(999);
+        assertThat(log.list).map(ILoggingEvent::getFormattedMessage).noneMatch(line -> line.contains("subscribe to"));
+
+        lookUp(2_000);
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("subscribe to"))
+                .singleElement()
+                .asString()
+                .contains("1000 instance lists within 10 s", "orders");
+    }
+
+    private void lookUp(int times) {
+        for (int i = 0; i < times; i++) {
+            var unused = client.getAllInstancesAsync("orders");
+            network.run();
+        }
+    }
+
+    @Test
+    void aReadOfCiphertextWarnsOnce() {
+        FakeConfigs configs = new FakeConfigs();
+        network.start("b:1", new FakeServer().bindService(), configs.bindService());
+        RosterClient reader = network.client("b:1");
+        for (int i = 0; i < 2; i++) {
+            var read = reader.asyncConfigs().getAsync("db.yaml");
+            network.run();
+            configs.reads
+                    .getLast()
+                    .onNext(Configuration.newBuilder()
+                            .setContent("password: roster-sealed.v1.abc")
+                            .build());
+            configs.reads.removeLast().onCompleted();
+            network.answer(read);
+        }
+
+        assertThat(log.list)
+                .filteredOn(event -> event.getLevel().equals(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("db.yaml", "secrets grant");
     }
 
     @Test

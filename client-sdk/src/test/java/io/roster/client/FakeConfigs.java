@@ -16,6 +16,9 @@ final class FakeConfigs extends ConfigGrpc.ConfigImplBase {
     final Deque<StreamObserver<Configuration>> reads = new ArrayDeque<>();
     final Deque<StreamObserver<ConfigEvent>> watches = new ArrayDeque<>();
 
+    /** False for a content that is too large for an event. */
+    boolean sendsContent = true;
+
     @Override
     public void get(GetConfigRequest request, StreamObserver<Configuration> response) {
         reads.add(response);
@@ -28,10 +31,13 @@ final class FakeConfigs extends ConfigGrpc.ConfigImplBase {
     }
 
     void push(long eventRevision, long revision) {
+        Configuration config = sendsContent
+                ? version(revision)
+                : version(revision).toBuilder().clearContent().build();
         watches.getLast()
                 .onNext(ConfigEvent.newBuilder()
                         .setRevision(eventRevision)
-                        .setConfig(version(revision))
+                        .setConfig(config)
                         .build());
     }
 

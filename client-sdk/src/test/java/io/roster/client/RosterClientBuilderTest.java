@@ -27,6 +27,7 @@ final class RosterClientBuilderTest {
                         "public",
                         Map.of(),
                         5_000,
+                        false,
                         5_000,
                         false,
                         Lifetime.CONNECTION,
@@ -35,7 +36,8 @@ final class RosterClientBuilderTest {
                         null,
                         false,
                         false,
-                        false));
+                        false,
+                        true));
     }
 
     @Test
@@ -53,6 +55,7 @@ final class RosterClientBuilderTest {
                 .cacheSecrets(true)
                 .startOffline()
                 .subscribeOffline()
+                .implicitSubscriptions(false)
                 .listenerExecutor(executor)
                 .credentials("deployer", "hunter2")
                 .settings();
@@ -64,6 +67,7 @@ final class RosterClientBuilderTest {
                         "blue",
                         Map.of("zone", "z1"),
                         250,
+                        true,
                         750,
                         true,
                         Lifetime.HEARTBEATS,
@@ -72,7 +76,8 @@ final class RosterClientBuilderTest {
                         null,
                         true,
                         true,
-                        true));
+                        true,
+                        false));
         assertThat(settings.toString()).contains("deployer").doesNotContain("hunter2");
     }
 

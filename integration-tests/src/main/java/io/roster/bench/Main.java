@@ -3,6 +3,7 @@
 package io.roster.bench;
 
 import com.google.common.collect.Sets;
+import io.roster.bench.library.LibraryComparison;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.peer.EurekaPeer;
 import io.roster.bench.peer.Peer;
@@ -32,6 +33,7 @@ import io.roster.bench.workload.Tenfold;
 import io.roster.bench.workload.Workload;
 import io.roster.bench.workload.Workloads;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +68,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "WORKLOAD",
             completionCandidates = WorkloadNames.class,
             description =
-                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, streams (a short run with 5,000 streams), peers (compares other registries), eureka (polling Eureka clients), or jmh (micro-benchmarks of the registry core).")
+                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, streams (a short run with 5,000 streams), peers (compares other registries), eureka (polling Eureka clients), sdk (the SDK beside Nacos's Java client), or jmh (micro-benchmarks of the registry core).")
     private String workload = "";
 
     @Option(
@@ -91,6 +93,12 @@ public final class Main implements Callable<Integer> {
 
     @Option(names = "--token", paramLabel = "TOKEN", description = "Access token that the clients send. Default: none.")
     private String token = "";
+
+    @Option(
+            names = "--sdk-jar",
+            paramLabel = "FILE",
+            description = "For sdk: measure this roster-client-all.jar. Default: the SDK of this build.")
+    private @Nullable Path sdkJar;
 
     @Option(names = "--json", description = "Also print each result as one line of JSON, with all its rounds.")
     private boolean printsJson;
@@ -166,6 +174,10 @@ public final class Main implements Callable<Integer> {
         if (EurekaPolling.NAME.equals(workload)) {
             return eureka() ? 0 : 1;
         }
+        if (LibraryComparison.NAME.equals(workload)) {
+            compareLibraries();
+            return 0;
+        }
         if (Tenfold.NAME.equals(workload)) {
             tenfold();
             return 0;
@@ -213,6 +225,19 @@ public final class Main implements Callable<Integer> {
                     .filter(Objects::nonNull)
                     .flatMap(series -> series.rounds().stream())
                     .allMatch(round -> round.figures().getOrDefault(Figure.REFUSED, 0.0) == 0);
+        } finally {
+            servers.stop();
+        }
+    }
+
+    private void compareLibraries() throws IOException {
+        LibraryComparison comparison = new LibraryComparison(plan, sdkJar);
+        try (ClientLoops loop = new ClientLoops(1)) {
+            servers.addOptions(List.of("--startup-grace=0"));
+            InetSocketAddress main =
+                    servers.server(new HttpProtocol(Security.NONE), loop).address();
+            servers.awaitListening();
+            printed(comparison.run(main.getHostString() + ':' + main.getPort()));
         } finally {
             servers.stop();
         }
@@ -292,7 +317,7 @@ public final class Main implements Callable<Integer> {
         Workload wanted = Workloads.named(workload)
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
-                        + ", growth, tenfold, all, streams, peers, eureka or jmh)"));
+                        + ", growth, tenfold, all, streams, peers, eureka, sdk or jmh)"));
         if (!possible.contains(wanted)) {
             throw new BenchException("workload: " + workload + " with --wire=" + wireName
                     + (servers.canBeRepeated() ? "" : " and --target or --nodes") + " (expected: "

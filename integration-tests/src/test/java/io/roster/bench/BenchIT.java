@@ -65,6 +65,17 @@ class BenchIT {
     }
 
     @Test
+    void bothClientLibrariesChooseAndGetChanges() throws IOException, InterruptedException {
+        JsonNode result = runOne("sdk");
+
+        for (String series : List.of("server", "baseline")) {
+            for (String figure : List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "PUSH_CPU")) {
+                assertThat(rounds(result.path(series), figure)).hasSize(ROUNDS).allMatch(value -> value > 0);
+            }
+        }
+    }
+
+    @Test
     void subscribersSeeChangesAndNoneIsIncorrect() throws IOException, InterruptedException {
         JsonNode server = runOne("churn").path("server");
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import java.util.Arrays;
+import io.roster.client.internal.lookup.Weights;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -33,9 +33,6 @@ import reactor.core.publisher.Mono;
 final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
 
     private static final Logger log = LoggerFactory.getLogger(WeightedLoadBalancer.class);
-
-    /** 2^64 divided by the golden ratio. Any run of its multiples is evenly spread (Knuth, TAOCP 3, section 6.4). */
-    private static final long GOLDEN_STEP = 0x9E3779B97F4A7C15L;
 
     private final String service;
     private final Supplier<ServiceInstanceListSupplier> suppliers;
@@ -91,14 +88,12 @@ final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
             return instances.get(0);
         }
         long turn = turns.incrementAndGet();
-        if (!isAlreadyWeighted(instances)) {
-            double[] weights =
-                    instances.stream().mapToDouble(WeightedLoadBalancer::weight).toArray();
-            if (Arrays.stream(weights).anyMatch(each -> each != weights[0])) {
-                return instances.get(indexByWeight(weights, turn));
-            }
+        if (isAlreadyWeighted(instances)) {
+            return instances.get(Math.floorMod(turn, instances.size()));
         }
-        return instances.get(Math.floorMod(turn, instances.size()));
+        double[] weights =
+                instances.stream().mapToDouble(WeightedLoadBalancer::weight).toArray();
+        return instances.get(new Weights(weights).indexAt(turn));
     }
 
     /** Spring's weighted supplier expresses the application's own weights by repeating instances. */
@@ -117,15 +112,5 @@ final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
         } catch (NumberFormatException invalid) {
             return 1;
         }
-    }
-
-    private static int indexByWeight(double[] weights, long turn) {
-        double fraction = ((turn * GOLDEN_STEP) >>> 11) * 0x1p-53;
-        double remaining = fraction * Arrays.stream(weights).sum();
-        int index = 0;
-        while (index < weights.length - 1 && remaining >= weights[index]) {
-            remaining -= weights[index++];
-        }
-        return index;
     }
 }

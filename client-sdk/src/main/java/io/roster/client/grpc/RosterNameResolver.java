@@ -184,6 +184,9 @@ final class RosterNameResolver extends NameResolver {
         }
         List<String> unknown = next.unknownHosts();
         Attributes.Builder attributes = Attributes.newBuilder();
+        if (!wanted.preferredCluster().isEmpty()) {
+            attributes.set(WeightedLoadBalancer.PREFERRED_CLUSTER, wanted.preferredCluster());
+        }
         if (!unknown.isEmpty()) {
             attributes.set(WeightedLoadBalancer.UNKNOWN_HOST, unknown.get(0));
             if (!unknown.equals(latest.unknownHosts())) {

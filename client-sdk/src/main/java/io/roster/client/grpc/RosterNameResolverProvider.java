@@ -2,14 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client.grpc;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
 import io.grpc.LoadBalancerRegistry;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.roster.client.RosterClient;
+import io.roster.client.ServerStatus;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * RosterNameResolverProvider.register(RosterClient.connect("127.0.0.1:9848"));
- * ManagedChannel channel =
- *         Grpc.newChannelBuilder("roster:///orders", InsecureChannelCredentials.create()).build();
+ * ManagedChannel channel = RosterNameResolverProvider
+ *         .channelBuilder("roster:///orders", InsecureChannelCredentials.create())
+ *         .defaultServiceConfig(timeoutsAndRetries)
+ *         .build();
  * }</pre>
  *
  * Parameters of the target, as in {@code roster:///orders?group=east&cluster=a,b}:
@@ -37,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If an instance has the metadata entry {@code gRPC_port}, calls go to that port.
  *
  * <p>An instance can provide a gRPC service config for all consumers, as JSON in its metadata entry
- * {@code grpc.service-config}. If several do, that of the first instance in the list applies. Thread-safe.
+ * {@code grpc.service-config}. If several do, that of the first instance in the list applies. A channel from
+ * {@link #channelBuilder} uses its own service config instead, which gRPC ignores for any other. Thread-safe.
  */
 public final class RosterNameResolverProvider extends NameResolverProvider {
     /** The URI scheme of the targets that this provider resolves, as in {@code roster:///orders}. */
@@ -57,19 +65,48 @@ public final class RosterNameResolverProvider extends NameResolverProvider {
     }
 
     /**
-     * Registers a provider with gRPC, for all channels that are created from now on.
+     * Registers a provider with gRPC, for all channels that are created from now on. It takes precedence over earlier
+     * providers, and existing channels keep theirs.
      *
      * @param client must stay open while channels use the provider, which does not close it
      * @return the provider, which {@link NameResolverRegistry#deregister} removes
      */
     public static RosterNameResolverProvider register(RosterClient client) {
         RosterNameResolverProvider provider = new RosterNameResolverProvider(client);
-        NameResolverRegistry.getDefaultRegistry().register(provider);
+        registerFirst(provider);
         if (LoadBalancerRegistry.getDefaultRegistry().getProvider(WeightedLoadBalancerProvider.POLICY) == null) {
             // Programs in one jar may lack the file by which gRPC finds the policy.
             LoadBalancerRegistry.getDefaultRegistry().register(new WeightedLoadBalancerProvider());
         }
         return provider;
+    }
+
+    /** Of providers with equal priority, gRPC uses the earliest. So the others are registered again behind this one. */
+    private static synchronized void registerFirst(RosterNameResolverProvider provider) {
+        NameResolverRegistry registry = NameResolverRegistry.getDefaultRegistry();
+        registry.register(provider);
+        List<RosterNameResolverProvider> earlier = new ArrayList<>();
+        while (registry.getProviderForScheme(SCHEME) instanceof RosterNameResolverProvider first
+                && !first.equals(provider)) {
+            registry.deregister(first);
+            earlier.add(first);
+        }
+        earlier.stream()
+                .filter(each -> each.client.serverStatus().state() != ServerStatus.State.CLOSED)
+                .forEach(registry::register);
+    }
+
+    /**
+     * Begins a channel that distributes its calls by Roster's weights, and keeps the timeouts and retries of its own
+     * {@link ManagedChannelBuilder#defaultServiceConfig}. It ignores the service config of the instances. Call
+     * {@link #register} first.
+     *
+     * @param target such as {@code roster:///orders}
+     */
+    public static ManagedChannelBuilder<?> channelBuilder(String target, ChannelCredentials credentials) {
+        return Grpc.newChannelBuilder(target, credentials)
+                .disableServiceConfigLookUp()
+                .defaultLoadBalancingPolicy(WeightedLoadBalancerProvider.POLICY);
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.reflect.TypeToken;
 import io.grpc.NameResolver.ConfigOrError;
 import io.grpc.NameResolver.ServiceConfigParser;
+import io.grpc.Status;
 import io.roster.client.Instance;
 import java.util.HashMap;
 import java.util.List;
@@ -60,10 +61,16 @@ final class ServiceConfigs {
             log.warn(
                     "ignoring the instance metadata {}, because it is not a valid service config: {}",
                     METADATA,
-                    parsed.getError().getDescription());
+                    describe(parsed.getError()));
             return parser.parseServiceConfig(withPolicy(Map.of(), preferredCluster));
         }
         return parsed;
+    }
+
+    /** gRPC's description says only that parsing has failed. */
+    private static String describe(Status error) {
+        return error.getDescription()
+                + (error.getCause() == null ? "" : ": " + error.getCause().getMessage());
     }
 
     private static Map<String, ?> read(String text) {
@@ -82,16 +89,14 @@ final class ServiceConfigs {
         }
     }
 
+    /** No other policy knows a preferred cluster, so the consumer's preference overrides that of the provider. */
     private static Map<String, ?> withPolicy(Map<String, ?> config, String preferredCluster) {
-        if (POLICY_FIELDS.stream().anyMatch(config::containsKey)) {
+        if (preferredCluster.isEmpty() && POLICY_FIELDS.stream().anyMatch(config::containsKey)) {
             return config;
         }
         Map<String, Object> whole = new HashMap<>(config);
-        whole.put(
-                POLICY_FIELDS.get(0),
-                List.of(Map.of(
-                        WeightedLoadBalancerProvider.POLICY,
-                        Map.of(WeightedLoadBalancerProvider.PREFERRED_CLUSTER, preferredCluster))));
+        POLICY_FIELDS.forEach(whole::remove);
+        whole.put(POLICY_FIELDS.get(0), List.of(Map.of(WeightedLoadBalancerProvider.POLICY, Map.of())));
         return whole;
     }
 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Keeps a connection to each instance and distributes the calls by weight among those that are connected. Instances that leave the
@@ -30,6 +31,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     /** The host of an instance that is missing from the addresses, because it does not resolve. */
     static final Attributes.Key<String> UNKNOWN_HOST = Attributes.Key.create("io.roster.client.grpc.unknownHost");
+
+    /** The cluster that the target prefers. It is no part of the service config, which a channel may ignore. */
+    static final Attributes.Key<String> PREFERRED_CLUSTER = Attributes.Key.create("io.roster.client.grpc.prefer");
 
     private static final Status NO_INSTANCES = Status.UNAVAILABLE.withDescription("the service has no instances");
 
@@ -62,7 +66,8 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     @Override
     public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
-        preferredCluster = resolved.getLoadBalancingPolicyConfig() instanceof String cluster ? cluster : "";
+        String configured = resolved.getLoadBalancingPolicyConfig() instanceof String cluster ? cluster : "";
+        preferredCluster = Objects.requireNonNullElse(resolved.getAttributes().get(PREFERRED_CLUSTER), configured);
         Map<List<SocketAddress>, Connection> former = new HashMap<>(connections);
         connections.values().forEach(connection -> connection.weight = 0);
         for (EquivalentAddressGroup address : resolved.getAddresses()) {

@@ -18,8 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which service configuration a channel gets from the metadata of its instances. */
 class ServiceConfigsTest {
 
-    private static final Object WEIGHTED =
-            List.of(Map.of("roster_weighted", Map.of(WeightedLoadBalancerProvider.PREFERRED_CLUSTER, "east")));
+    private static final Object WEIGHTED = List.of(Map.of("roster_weighted", Map.of()));
+
+    private String preferredCluster = "";
 
     private final List<Map<String, ?>> parsed = new ArrayList<>();
 
@@ -41,7 +42,7 @@ class ServiceConfigsTest {
                                         .metadata(text.isEmpty() ? Map.of() : Map.of("grpc.service-config", text))
                                         .build())
                                 .toList(),
-                        "east")
+                        preferredCluster)
                 .getConfig();
     }
 
@@ -62,6 +63,14 @@ class ServiceConfigsTest {
     void aPolicyOfTheConfigurationIsKept() {
         assertThat(of("{\"loadBalancingPolicy\": \"pick_first\"}"))
                 .isEqualTo(Map.of("loadBalancingPolicy", "pick_first"));
+    }
+
+    @Test
+    void aPreferredClusterOverridesThePolicyOfTheConfiguration() {
+        preferredCluster = "east";
+
+        assertThat(of("{\"loadBalancingPolicy\": \"round_robin\", \"a\": \"b\"}"))
+                .isEqualTo(Map.of("a", "b", "loadBalancingConfig", WEIGHTED));
     }
 
     @ParameterizedTest

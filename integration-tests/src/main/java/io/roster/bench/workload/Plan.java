@@ -207,7 +207,7 @@ public final class Plan {
         return use("warmup", warmup, defaultValue, 0, 1_000);
     }
 
-    double seconds(double defaultValue) {
+    public double seconds(double defaultValue) {
         double value = seconds == null ? defaultValue : seconds;
         used.put("seconds", String.valueOf(value));
         return value;

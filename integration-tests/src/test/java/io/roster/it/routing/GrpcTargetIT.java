@@ -3,13 +3,17 @@
 package io.roster.it.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.roster.client.RosterClient;
 import io.roster.client.grpc.RosterNameResolverProvider;
 import io.roster.it.fixture.Timeouts;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stock gRPC channels and servers find each other through the registry. */
 @Tag("server")
@@ -155,11 +161,113 @@ class GrpcTargetIT {
         assertThat(heavy.calls() - heavyBefore).isBetween(1_500L, 1_700L);
     }
 
+    private ManagedChannel channelWith(String target, Map<String, ?> methodConfig) {
+        ManagedChannel channel = RosterNameResolverProvider.channelBuilder(target, InsecureChannelCredentials.create())
+                .defaultServiceConfig(Map.of("methodConfig", List.of(methodConfig)))
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
     @Test
-    void thePreferredClusterGetsTheCallsWhileItCan() throws Exception {
+    void aChannelKeepsItsOwnTimeout() throws Exception {
+        registered();
+
+        assertThat(failure(channelWith(TARGET, Map.of("name", List.of(Map.of()), "timeout", "0s")))
+                        .getCode())
+                .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void aChannelKeepsItsOwnRetriesAndGetsTheWeightsAndThePreference() throws Exception {
+        HealthServer heavy = program();
+        HealthServer light = program();
+        HealthServer far = program();
+        client.registerInstance(
+                "orders", heavy.instance().cluster("east").weight(4).build());
+        client.registerInstance("orders", light.instance().cluster("east").build());
+        client.registerInstance("orders", far.instance().cluster("west").build());
+        Map<String, ?> retries = Map.of(
+                "maxAttempts",
+                2.0,
+                "initialBackoff",
+                "0.001s",
+                "maxBackoff",
+                "0.001s",
+                "backoffMultiplier",
+                1.0,
+                "retryableStatusCodes",
+                List.of("NOT_FOUND"));
+        ManagedChannel channel =
+                channelWith(TARGET + "?prefer=east", Map.of("name", List.of(Map.of()), "retryPolicy", retries));
+        await().atMost(Timeouts.EVENT).until(() -> {
+            call(channel, 1);
+            return heavy.calls() > 0 && light.calls() > 0;
+        });
+        long heavyBefore = heavy.calls();
+        long nearBefore = heavyBefore + light.calls();
+
+        call(channel, 2_000);
+        assertThat(heavy.calls() - heavyBefore).isBetween(1_500L, 1_700L);
+        assertThatThrownBy(() -> HealthGrpc.newBlockingStub(channel)
+                        .check(HealthCheckRequest.newBuilder()
+                                .setService("unknown")
+                                .build()))
+                .hasMessageStartingWith("NOT_FOUND");
+        assertThat(heavy.calls() + light.calls() - nearBefore).isEqualTo(2_002);
+    }
+
+    @Test
+    @KillsServer
+    void anIdleChannelWakesUpDuringAnOutage() throws Exception {
+        HealthServer program = registered();
+        ManagedChannel channel = channel(TARGET);
+        call(channel, 1);
+        channel.enterIdle();
+        await().atMost(Timeouts.EVENT)
+                .until(() -> client.getSubscribedServices().isEmpty());
+        ((RosterProcess) registry).kill();
+
+        call(channel, 1);
+        assertThat(program.calls()).isEqualTo(2);
+    }
+
+    @Test
+    void theLastRegisteredClientServesNewChannels() throws Exception {
+        HealthServer first = registered();
+        ManagedChannel earlier = channel(TARGET);
+        HealthServer second = program();
+        try (RosterClient prod = registry.client().namespace("prod").build()) {
+            prod.registerInstance("orders", second.instance().build());
+            RosterNameResolverProvider last = RosterNameResolverProvider.register(prod);
+            try {
+                call(channel(TARGET), 1);
+                call(earlier, 2);
+            } finally {
+                NameResolverRegistry.getDefaultRegistry().deregister(last);
+            }
+        }
+        call(channel(TARGET), 4);
+
+        assertThat(List.of(first.calls(), second.calls())).containsExactly(6L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "{\"loadBalancingConfig\":[{\"roster_weighted\":{}}]}",
+                "{\"loadBalancingPolicy\":\"round_robin\"}"
+            })
+    void thePreferredClusterGetsTheCallsWhileItCan(String config) throws Exception {
         HealthServer near = program();
         HealthServer far = program();
-        client.registerInstance("orders", near.instance().cluster("east").build());
+        client.registerInstance(
+                "orders",
+                near.instance()
+                        .cluster("east")
+                        .metadata("grpc.service-config", config)
+                        .build());
         client.registerInstance("orders", far.instance().cluster("west").build());
         ManagedChannel channel = channel(TARGET + "?prefer=east");
         await().atMost(Timeouts.EVENT).until(() -> {

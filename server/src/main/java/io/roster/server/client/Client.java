@@ -45,6 +45,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     private volatile @Nullable Long chosenGraceMs;
     private volatile long lastActiveMs;
     private volatile int subscriptions;
+    private volatile int implicitSubscriptions;
 
     Client(String id, ClientInfo info, long nowMs) {
         this.id = id;
@@ -241,9 +242,11 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         if (former != null) {
             former.addRegistrations(-registrationCount, -registrationBytes);
             former.addSubscriptions(-subscriptions);
+            former.addImplicitSubscriptions(-implicitSubscriptions);
         }
         newUsage.addRegistrations(registrationCount, registrationBytes);
         newUsage.addSubscriptions(subscriptions);
+        newUsage.addImplicitSubscriptions(implicitSubscriptions);
         usage = newUsage;
     }
 
@@ -266,7 +269,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     }
 
     public final int subscriptionCount() {
-        return subscriptions;
+        return subscriptions + implicitSubscriptions;
     }
 
     /** Adds to the subscription count of the client and its principal. A negative number subtracts. */
@@ -275,6 +278,15 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         PrincipalUsage ofPrincipal = usage;
         if (ofPrincipal != null) {
             ofPrincipal.addSubscriptions(more);
+        }
+    }
+
+    /** The same for subscriptions that the client library has made on its own. */
+    public final synchronized void addImplicitSubscriptions(int more) {
+        implicitSubscriptions += more;
+        PrincipalUsage ofPrincipal = usage;
+        if (ofPrincipal != null) {
+            ofPrincipal.addImplicitSubscriptions(more);
         }
     }
 

@@ -16,6 +16,7 @@ public final class PrincipalUsage {
     private final AtomicLong registrations = new AtomicLong();
     private final AtomicLong registrationBytes = new AtomicLong();
     private final AtomicLong subscriptions = new AtomicLong();
+    private final AtomicLong implicitSubscriptions = new AtomicLong();
     private final AtomicLong awaitedServices = new AtomicLong();
 
     /** The time at which the counted requests are within the quota again; see {@link #requestDelayNanos}. */
@@ -49,6 +50,11 @@ public final class PrincipalUsage {
 
     public long subscriptions() {
         return subscriptions.get();
+    }
+
+    /** Those that client libraries have made on their own. They are not among {@link #subscriptions}. */
+    public long implicitSubscriptions() {
+        return implicitSubscriptions.get();
     }
 
     /** Services that do not exist and that its clients were the first to subscribe to. */
@@ -85,6 +91,10 @@ public final class PrincipalUsage {
 
     void addSubscriptions(long more) {
         subscriptions.addAndGet(more);
+    }
+
+    void addImplicitSubscriptions(long more) {
+        implicitSubscriptions.addAndGet(more);
     }
 
     /** Counts a request; false if the principal exceeds its quota, and then the request is not counted. */

@@ -318,10 +318,17 @@ public final class Fanout implements SnapshotListener {
      * Counts a new subscription to a service, and returns the service's feed. The first one subscribes this loop to the
      * registry.
      *
-     * @throws RegistryException RESOURCE_EXHAUSTED if there are too many services, or different views of this one
+     * @throws RegistryException RESOURCE_EXHAUSTED if there are too many services, or different views of this one;
+     *     NOT_FOUND if an implicit subscription has no service
      */
-    ServiceFeed join(ServiceName service, View view, Client client) {
+    ServiceFeed join(ServiceName service, View view, SubscriptionKind kind, Client client) {
         assert loop.inLoop();
+        if (kind == SubscriptionKind.IMPLICIT
+                && !registry.exists(service)
+                && !registry.lists().states().isIncomplete()) {
+            // It would use up the room for subscribed services that do not exist.
+            throw RegistryException.notFound("the service " + service + " does not exist in its namespace");
+        }
         ServiceFeed feed = feeds.get(service);
         if (feed == null) {
             feed = new ServiceFeed(registry.snapshot(service));
@@ -336,7 +343,7 @@ public final class Fanout implements SnapshotListener {
             }
             feeds.put(service, feed);
         } else {
-            feed.checkRoom(view, client);
+            feed.checkRoom(view, kind, client);
             push(registry.snapshot(service));
         }
         subscriptions.incrementAndGet();

@@ -4,7 +4,6 @@ package io.roster.server.push;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.CloseReason;
-import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ListConsumer;
@@ -51,16 +50,13 @@ public final class Outbox {
     /** The value of {@code have} of a subscriber that has a list of an earlier epoch, while lists are incomplete. */
     public static final long HAVE_EARLIER_EPOCH = -2;
 
-    /** Each view costs time with every change of the service. Applications use one or two. */
-    private static final int MAX_VIEWS = 16;
-
     private static final int NOT_SENT = -1;
 
     /** The time of a confirmation is kept only for so many of the last deliveries. */
     private static final int MAX_UNCONFIRMED = 32;
 
     private final Fanout fanout;
-    private final int maxSubscriptions;
+    private final SubscriptionLimits limits;
     private final Client client;
     private final ListConsumer.Dialect dialect;
     private final Encoder encoder;
@@ -70,9 +66,6 @@ public final class Outbox {
 
     /** Created when a subscription has to wait for the first time: most streams never need it. */
     private @Nullable Queue<SubscriptionState> queue;
-
-    /** The number of partial views of each service; null until there is one. */
-    private @Nullable Map<ServiceName, Integer> partialViews;
 
     /** The newest delivery that the client may still confirm. */
     private @Nullable ListDelivery unconfirmed;
@@ -87,7 +80,7 @@ public final class Outbox {
 
     Outbox(Fanout fanout, int maxSubscriptions, Client client, Encoder encoder, OutboundStream stream) {
         this.fanout = fanout;
-        this.maxSubscriptions = maxSubscriptions;
+        this.limits = new SubscriptionLimits(maxSubscriptions);
         this.client = client;
         this.dialect = CallerLists.dialectOf(client);
         this.encoder = encoder;
@@ -112,37 +105,21 @@ public final class Outbox {
      *     different views of the service
      */
     public void subscribe(ServiceName service, View view, long have, LongConsumer beforePush) {
-        subscribe(service, view, have, 0, (revision, known) -> beforePush.accept(revision));
+        subscribe(service, view, SubscriptionKind.EXPLICIT, have, 0, (revision, known) -> beforePush.accept(revision));
     }
 
     /**
      * See {@link #subscribe(ServiceName, View, long, LongConsumer)}.
      *
+     * @param kind a subscription of the other kind is replaced
      * @param digest the digest of a list that the subscriber has from another server of the cluster, or 0. If the service has the
      *     same list now or had it lately, only later changes are sent.
      */
-    public void subscribe(ServiceName service, View view, long have, long digest, Answer beforePush) {
-        Key key = new Key(service, view);
-        SubscriptionState subscription = subscriptions.get(key);
-        if (subscription == null) {
-            if (subscriptions.size() >= maxSubscriptions) {
-                throw RegistryException.exhausted(
-                        "subscriptions-per-client", maxSubscriptions, "unsubscribe from some");
-            }
-            checkQuota();
-            checkViews(service, view);
-            ServiceFeed feed = fanout.join(service, view, client);
-            // With zones, the revision does not show which instances the subscriber has.
-            boolean isKnown = have <= feed.latest().revision() && feed.latest().sameZone() == 0;
-            subscription = new SubscriptionState(feed, this, view, isKnown ? have : HAVE_NOTHING);
-            if (feed.latest().sameZone() > 0) {
-                updateZone();
-            }
-            feed.add(subscription);
-            subscriptions.put(key, subscription);
-            countView(key, 1);
-            client.addSubscriptions(1);
-            fanout.lost().onSubscribed(service, client);
+    public void subscribe(
+            ServiceName service, View view, SubscriptionKind kind, long have, long digest, Answer beforePush) {
+        SubscriptionState subscription = subscriptions.get(new Key(service, view));
+        if (subscription == null || subscription.kind() != kind) {
+            subscription = add(service, view, kind, have);
         } else if (have == HAVE_NOTHING) {
             subscription.resend();
         }
@@ -154,26 +131,23 @@ public final class Outbox {
         push(subscription);
     }
 
-    private void checkQuota() {
-        PrincipalUsage usage = client.usage();
-        if (usage != null && usage.subscriptions() >= usage.quota().subscriptions()) {
-            throw RegistryException.exhausted(
-                    "subscriptions of " + usage.principal(), usage.quota().subscriptions(), "raise principal-share");
+    private SubscriptionState add(ServiceName service, View view, SubscriptionKind kind, long have) {
+        limits.checkRoom(client, service, view, kind);
+        ServiceFeed feed = fanout.join(service, view, kind, client);
+        // With zones, the revision does not show which instances the subscriber has.
+        boolean isKnown = have <= feed.latest().revision() && feed.latest().sameZone() == 0;
+        SubscriptionState subscription = new SubscriptionState(feed, this, view, kind, isKnown ? have : HAVE_NOTHING);
+        if (feed.latest().sameZone() > 0) {
+            updateZone();
         }
-    }
-
-    private void checkViews(ServiceName service, View view) {
-        Map<ServiceName, Integer> counts = partialViews;
-        if (!view.isAll() && counts != null && counts.getOrDefault(service, 0) >= MAX_VIEWS) {
-            throw RegistryException.exhausted("views of a service in one stream", MAX_VIEWS, "unsubscribe from some");
+        feed.add(subscription);
+        unsubscribe(service, view);
+        subscriptions.put(new Key(service, view), subscription);
+        limits.count(subscription, 1);
+        if (kind == SubscriptionKind.EXPLICIT) {
+            fanout.lost().onSubscribed(service, client);
         }
-    }
-
-    private void countView(Key key, int more) {
-        if (!key.view().isAll()) {
-            partialViews = partialViews == null ? new HashMap<>(2) : partialViews;
-            partialViews.merge(key.service(), more, (a, b) -> a + b == 0 ? null : (Integer) (a + b));
-        }
+        return subscription;
     }
 
     /**
@@ -189,9 +163,8 @@ public final class Outbox {
         if (queue != null) {
             queue.remove(subscription);
         }
-        countView(new Key(service, view), -1);
+        limits.count(subscription, -1);
         fanout.leave(subscription);
-        client.addSubscriptions(-1);
         return true;
     }
 
@@ -226,20 +199,19 @@ public final class Outbox {
     public void close(CloseReason reason) {
         List<SubscriptionState> remaining = new ArrayList<>(subscriptions.values());
         subscriptions.clear();
-        partialViews = null;
         queue = null;
         fanout.slowConsumers().remove(stream);
         for (SubscriptionState subscription : remaining) {
-            if (reason == CloseReason.LOST) {
+            if (reason == CloseReason.LOST && subscription.kind() == SubscriptionKind.EXPLICIT) {
                 fanout.lost()
                         .add(
                                 SubscriptionView.of(subscription),
                                 confirms(),
                                 fanout.loop().nowMs());
             }
+            limits.count(subscription, -1);
             fanout.leave(subscription);
         }
-        client.addSubscriptions(-remaining.size());
     }
 
     /** Finds out from now on by these receipts whether the client uses its lists. */
@@ -342,6 +314,14 @@ public final class Outbox {
     /** The services that this stream is subscribed to, as a copy. */
     public Set<ServiceName> services() {
         return subscriptions.keySet().stream().map(Key::service).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The subscriptions of one kind, as a copy. */
+    public List<SubscriptionView> subscriptions(SubscriptionKind kind) {
+        return subscriptions.values().stream()
+                .filter(each -> each.kind() == kind)
+                .map(SubscriptionView::of)
+                .toList();
     }
 
     Client client() {

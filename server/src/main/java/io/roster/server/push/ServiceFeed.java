@@ -11,6 +11,7 @@ import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +37,7 @@ final class ServiceFeed {
     private volatile int confirming;
 
     /** The partial views; null until there is one. Any thread may read the keys. */
-    private volatile @Nullable Map<View, ViewUse> partialViews;
+    private volatile @Nullable Map<ViewKey, ViewUse> partialViews;
 
     /** Who is charged for the service, because it did not exist when it was subscribed to; null if it did. */
     private @Nullable PrincipalUsage payer;
@@ -46,6 +47,9 @@ final class ServiceFeed {
 
     /** Whether the list has changed since that push began. */
     boolean isPushDue;
+
+    /** Each kind of subscription has its own limits. */
+    private record ViewKey(View view, SubscriptionKind kind) {}
 
     /** A partial view, who has added it, and how many subscriptions have it. */
     private static final class ViewUse {
@@ -102,9 +106,9 @@ final class ServiceFeed {
 
     /** Whether a list leaves a subscriber no instance to call. Any thread. */
     boolean isUnavailable(ServiceSnapshot list) {
-        Map<View, ViewUse> views = partialViews;
+        Map<ViewKey, ViewUse> views = partialViews;
         return isUnavailable(list, View.ALL)
-                || (views != null && views.keySet().stream().anyMatch(view -> isUnavailable(list, view)));
+                || (views != null && views.keySet().stream().anyMatch(key -> isUnavailable(list, key.view())));
     }
 
     private static boolean isUnavailable(ServiceSnapshot list, View view) {
@@ -120,16 +124,20 @@ final class ServiceFeed {
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if it has too many different views, in all or of this client's owner
      */
-    void checkRoom(View view, Client client) {
-        Map<View, ViewUse> views = partialViews;
-        if (view.isAll() || views == null || views.containsKey(view)) {
+    void checkRoom(View view, SubscriptionKind kind, Client client) {
+        Map<ViewKey, ViewUse> views = partialViews;
+        if (view.isAll() || views == null || views.containsKey(new ViewKey(view, kind))) {
             return;
         }
-        if (views.size() >= MAX_VIEWS) {
+        List<String> owners = views.entrySet().stream()
+                .filter(each -> each.getKey().kind() == kind)
+                .map(each -> each.getValue().owner)
+                .toList();
+        if (owners.size() >= MAX_VIEWS) {
             throw RegistryException.exhausted("views of " + service, MAX_VIEWS, "subscribe to all clusters");
         }
         String owner = owner(client);
-        if (views.values().stream().filter(use -> use.owner.equals(owner)).count() >= MAX_VIEWS_OF_ONE) {
+        if (Collections.frequency(owners, owner) >= MAX_VIEWS_OF_ONE) {
             throw RegistryException.exhausted(
                     "views of " + service + " from " + owner, MAX_VIEWS_OF_ONE, "subscribe to all clusters");
         }
@@ -178,13 +186,14 @@ final class ServiceFeed {
         if (view.isAll()) {
             return;
         }
-        Map<View, ViewUse> views = partialViews == null ? new ConcurrentHashMap<>() : partialViews;
+        Map<ViewKey, ViewUse> views = partialViews == null ? new ConcurrentHashMap<>() : partialViews;
         partialViews = views;
+        ViewKey key = new ViewKey(view, subscription.kind());
         ViewUse use = views.computeIfAbsent(
-                view, unused -> new ViewUse(owner(subscription.outbox().client())));
+                key, unused -> new ViewUse(owner(subscription.outbox().client())));
         use.subscriptions += more;
         if (use.subscriptions == 0) {
-            views.remove(view);
+            views.remove(key);
         }
     }
 

@@ -26,6 +26,7 @@ final class SubscriptionState {
     private final ServiceFeed feed;
     private final Outbox outbox;
     private final View view;
+    private final SubscriptionKind kind;
     private long sentRevision;
 
     /** The zone to which the last list sent was limited, or empty; null if that is not known. */
@@ -61,10 +62,11 @@ final class SubscriptionState {
     /** When it was queued: the lower half of the loop's clock, which saves memory. */
     private int queuedAtMs;
 
-    SubscriptionState(ServiceFeed feed, Outbox outbox, View view, long sentRevision) {
+    SubscriptionState(ServiceFeed feed, Outbox outbox, View view, SubscriptionKind kind, long sentRevision) {
         this.feed = feed;
         this.outbox = outbox;
         this.view = view;
+        this.kind = kind;
         this.sentRevision = sentRevision;
     }
 
@@ -78,6 +80,10 @@ final class SubscriptionState {
 
     View view() {
         return view;
+    }
+
+    SubscriptionKind kind() {
+        return kind;
     }
 
     long sentRevision() {

@@ -12,4 +12,9 @@ public record Saved<T>(T value, Instant at) {
         Duration age = Duration.between(savedAt, Instant.now());
         return age.isNegative() ? Duration.ZERO : age;
     }
+
+    /** A value that has this age now. */
+    public static <T> Saved<T> before(Duration age, T value) {
+        return new Saved<>(value, Instant.now().minus(age));
+    }
 }

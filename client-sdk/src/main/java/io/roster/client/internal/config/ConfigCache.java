@@ -10,8 +10,10 @@ import io.roster.client.internal.session.Call;
 import io.roster.proto.v1.Configuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -21,9 +23,14 @@ import org.slf4j.LoggerFactory;
 public final class ConfigCache {
     private static final Logger log = LoggerFactory.getLogger(ConfigCache.class);
 
+    /** Limits the memory of {@link #undecrypted}. Further configurations get no warning. */
+    private static final int MAX_WARNINGS = 1_000;
+
     private final LocalCache cache;
     private final boolean savesSecrets;
     private boolean hasLoggedSecrets;
+    /** Those whose last version had ciphertext, and has caused a warning. */
+    private final Set<ConfigName> undecrypted = new HashSet<>();
 
     /** When those were saved that the application has from the cache. */
     private final Map<ConfigName, Instant> stale = new ConcurrentHashMap<>();
@@ -51,8 +58,15 @@ public final class ConfigCache {
     }
 
     /** A server has sent the configuration, or has confirmed it. */
-    public void onReceived(ConfigName name) {
+    public void onReceived(ConfigName name, Configuration version) {
         stale.remove(name);
+        if (!ConfigMessages.isSealed(version)) {
+            undecrypted.remove(name);
+        } else if (undecrypted.size() < MAX_WARNINGS && undecrypted.add(name)) {
+            log.warn(
+                    "{} has sealed values that were not decrypted; to use them, give this client's user or token the secrets grant",
+                    name);
+        }
     }
 
     /** Saves a version, unless it is a canary: that may have been rolled back when the application next starts. */

@@ -10,6 +10,7 @@ import io.roster.client.RosterException;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.ProtoMapper;
+import io.roster.client.internal.session.Rejection;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.ConfigEvent;
@@ -45,7 +46,7 @@ final class ConfigSubscription {
     private final ConfigCache cache;
     private final FallbackVersion fallback = new FallbackVersion();
     private final List<ConfigMailbox> mailboxes = new ArrayList<>();
-    private final List<Consumer<@Nullable RosterException>> waiting = new ArrayList<>();
+    private final List<Consumer<@Nullable Rejection>> waiting = new ArrayList<>();
 
     /** The latest version; null before it is known. */
     private @Nullable Configuration latest;
@@ -119,7 +120,7 @@ final class ConfigSubscription {
     }
 
     /** Calls a function when the first content is known, with null, or when the server refuses the subscription. */
-    void whenKnown(Consumer<@Nullable RosterException> done) {
+    void whenKnown(Consumer<@Nullable Rejection> done) {
         if (latest != null) {
             done.accept(null);
         } else {
@@ -161,9 +162,9 @@ final class ConfigSubscription {
                         }
                     }
                 },
-                status -> {
+                (status, retryAfterMs) -> {
                     if (opened == number) {
-                        onEnd(session, status);
+                        onEnd(session, status, retryAfterMs);
                     }
                 });
     }
@@ -213,8 +214,8 @@ final class ConfigSubscription {
         } else {
             log.warn("the server cannot decrypt {}: {}", name, reason);
         }
-        endWaiting(new RosterException(
-                RosterException.Code.FAILED_PRECONDITION, "subscribe to the configuration " + name + ": " + reason));
+        String message = "subscribe to the configuration " + name + ": " + reason;
+        endWaiting(new Rejection(new RosterException(RosterException.Code.FAILED_PRECONDITION, message), 0));
     }
 
     /** The stream stays open until the login succeeds, so that operators see a listener that lacks the secret. */
@@ -264,22 +265,17 @@ final class ConfigSubscription {
                         onReceived(found);
                     }
                 },
-                status -> {
+                (status, retryAfterMs) -> {
                     // The configuration was removed before this request. The next event reports that.
                     if (opened == number && status.getCode() != Status.Code.NOT_FOUND) {
-                        onEnd(session, status);
+                        onEnd(session, status, retryAfterMs);
                     }
                 });
     }
 
     private void onReceived(Configuration version) {
-        if (ConfigMessages.isSealed(version) && (latest == null || !ConfigMessages.isSealed(latest))) {
-            log.warn(
-                    "{} has sealed values that were not decrypted; to use them, give this client's user or token the secrets grant",
-                    name);
-        }
         isFromCache = false;
-        cache.onReceived(name);
+        cache.onReceived(name, version);
         publish(version);
         // Listeners are not called for a content that they have, so their last outcome holds for this version, too.
         onOutcome();
@@ -372,13 +368,13 @@ final class ConfigSubscription {
         }
     }
 
-    private void endWaiting(@Nullable RosterException refusal) {
-        List<Consumer<@Nullable RosterException>> ended = List.copyOf(waiting);
+    private void endWaiting(@Nullable Rejection refusal) {
+        List<Consumer<@Nullable Rejection>> ended = List.copyOf(waiting);
         waiting.clear();
         ended.forEach(done -> done.accept(refusal));
     }
 
-    private void onEnd(Session session, Status status) {
+    private void onEnd(Session session, Status status, long retryAfterMs) {
         endStream();
         if (ProtoMapper.isDenial(status.getCode().name())) {
             cache.onDenied(name);
@@ -387,10 +383,10 @@ final class ConfigSubscription {
         if (!UnaryCall.isTemporary(status)) {
             RosterException refusal = UnaryCall.exception("subscribe to the configuration " + name, status);
             log.warn("{}; trying again", refusal.getMessage());
-            endWaiting(refusal);
+            endWaiting(new Rejection(refusal, retryAfterMs));
         }
         if (hasListeners()) {
-            retry = loop.schedule(backoff.delayMs(attempt++), () -> open(session));
+            retry = loop.schedule(backoff.delayMs(attempt++, retryAfterMs), () -> open(session));
         }
     }
 

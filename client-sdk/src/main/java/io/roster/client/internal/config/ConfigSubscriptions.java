@@ -4,11 +4,11 @@ package io.roster.client.internal.config;
 
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
-import io.roster.client.RosterException;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
+import io.roster.client.internal.session.Rejection;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.Reply;
@@ -151,11 +151,21 @@ public final class ConfigSubscriptions {
             answer().complete(null);
         }
 
-        private void onKnown(@Nullable RosterException refusal) {
-            if (refusal == null) {
+        @Override
+        protected boolean isRead() {
+            return true;
+        }
+
+        private void onKnown(@Nullable Rejection rejection) {
+            if (rejection == null) {
                 answer().complete(null);
-            } else {
-                fail(refusal);
+                return;
+            }
+            failOrRetry(rejection);
+            ConfigSubscription subscription = all.get(name);
+            if (subscription != null && !answer().isDone()) {
+                // The subscription opens its stream again by itself.
+                subscription.whenKnown(this::onKnown);
             }
         }
 

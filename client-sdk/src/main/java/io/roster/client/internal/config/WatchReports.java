@@ -89,7 +89,7 @@ final class WatchReports {
                 sent,
                 TIMEOUT_MS,
                 response -> onConfirmed(sent),
-                status -> onFailure(sent, status));
+                (status, retryAfterMs) -> onFailure(sent, status));
     }
 
     private void onConfirmed(AcknowledgeConfigRequest sent) {

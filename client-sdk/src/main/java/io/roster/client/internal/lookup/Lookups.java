@@ -6,14 +6,15 @@ import io.roster.client.InstanceList;
 import io.roster.client.RosterException;
 import io.roster.client.ServiceName;
 import io.roster.client.ServicePage;
-import io.roster.client.View;
 import io.roster.client.internal.cache.CacheKey;
 import io.roster.client.internal.cache.LocalCache;
+import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.SnapshotParts;
+import io.roster.client.internal.session.SubscriptionKey;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.client.internal.subscription.Digest;
 import io.roster.proto.v1.ListServicesRequest;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Single queries for instances and services. Any thread. */
 public final class Lookups {
@@ -40,8 +42,9 @@ public final class Lookups {
     private static final int MAX_KEPT = 1_000;
 
     /** Empty unless the server's lists are incomplete. Loop only. */
-    private final Map<ServiceName, KeptInstances> kept = new HashMap<>();
+    private final Map<SubscriptionKey, KeptInstances> kept = new HashMap<>();
 
+    private final LookupHint hint;
     private final Calls calls;
     private final LocalCache cache;
     private final long timeoutMs;
@@ -50,16 +53,21 @@ public final class Lookups {
     /**
      * @param namespace the namespace whose services are listed
      */
-    public Lookups(Calls calls, LocalCache cache, long timeoutMs, String namespace) {
+    public Lookups(EventLoop loop, Calls calls, LocalCache cache, long timeoutMs, String namespace) {
+        this.hint = new LookupHint(loop);
         this.calls = calls;
         this.cache = cache;
         this.timeoutMs = timeoutMs;
         this.namespace = namespace;
     }
 
-    /** The list of a service. */
-    public CompletableFuture<InstanceList> list(ServiceName service) {
-        return calls.submit(new InstanceQuery(service)).answer();
+    /**
+     * The list of a service.
+     *
+     * @param onCurrent gets the result before the future does, on the loop, unless it is stale
+     */
+    public CompletableFuture<InstanceList> list(SubscriptionKey key, Consumer<InstanceList> onCurrent) {
+        return calls.submit(new InstanceQuery(key, onCurrent)).answer();
     }
 
     /** One page of services; an empty token asks for the first one. */
@@ -75,19 +83,27 @@ public final class Lookups {
     }
 
     private final class InstanceQuery extends Call<InstanceList> {
-        private final ServiceName service;
+        private final SubscriptionKey key;
+        private final Consumer<InstanceList> onCurrent;
         private final CacheKey<Snapshot> cacheKey;
 
-        InstanceQuery(ServiceName service) {
-            super("getAllInstances " + service);
-            this.service = service;
-            this.cacheKey = CacheKey.instances(service, View.ALL);
+        InstanceQuery(SubscriptionKey key, Consumer<InstanceList> onCurrent) {
+            super("getAllInstances " + key);
+            this.key = key;
+            this.onCurrent = onCurrent;
+            this.cacheKey = CacheKey.instances(key.service(), key.view());
+        }
+
+        @Override
+        protected boolean isRead() {
+            return true;
         }
 
         @Override
         protected void sendOn(Session session) {
+            hint.onLookup(key.service());
             SnapshotParts parts = new SnapshotParts();
-            session.send(ProtoMapper.query(service), reply -> onPart(parts, reply));
+            session.send(ProtoMapper.query(key), reply -> onPart(parts, reply));
         }
 
         private void onPart(SnapshotParts parts, Reply reply) {
@@ -140,18 +156,21 @@ public final class Lookups {
             if (cache.keepInMemory(cacheKey, snapshot.getEpoch(), snapshot.getRevision(), list) && isWorthSaving) {
                 cache.save(cacheKey, () -> snapshot);
             }
+            if (!list.isStale()) {
+                onCurrent.accept(list);
+            }
             return list;
         }
 
         private KeptInstances keptFor(long epoch) {
-            KeptInstances instances = kept.get(service);
+            KeptInstances instances = kept.get(key);
             if (instances == null || instances.epoch() != epoch) {
                 InstanceList last = cache.fromMemory(cacheKey);
                 instances = new KeptInstances(epoch, last == null ? List.of() : last);
                 if (kept.size() >= MAX_KEPT) {
                     kept.clear();
                 }
-                kept.put(service, instances);
+                kept.put(key, instances);
             }
             return instances;
         }
@@ -200,6 +219,11 @@ public final class Lookups {
             this.pageSize = pageSize;
             this.firstToken = firstToken;
             this.enough = enough;
+        }
+
+        @Override
+        protected boolean isRead() {
+            return true;
         }
 
         @Override

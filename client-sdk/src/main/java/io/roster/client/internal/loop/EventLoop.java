@@ -14,8 +14,21 @@ public interface EventLoop {
     /** Runs a task once after a delay, unless it is cancelled or the loop stops before. Any thread. */
     Timer schedule(long delayMs, Runnable task);
 
+    /** The same, but the time that the client needs to load its own classes at its start does not count. Loop only. */
+    default Timer scheduleExcludingStart(long delayMs, Runnable task) {
+        return schedule(delayMs, task);
+    }
+
     /** Whether the caller runs on this loop. Any thread. */
     boolean inLoop();
+
+    /** One of the two ways to schedule a task. */
+    @FunctionalInterface
+    interface Scheduler {
+
+        /** See {@link EventLoop#schedule}. */
+        Timer schedule(long delayMs, Runnable task);
+    }
 
     /** A scheduled task. */
     interface Timer {

@@ -18,6 +18,7 @@ public final class ThreadEventLoop implements EventLoop {
     private static final Logger log = LoggerFactory.getLogger(ThreadEventLoop.class);
 
     private final ScheduledThreadPoolExecutor executor;
+    private final StartupTimers startup = new StartupTimers(this::schedule, new GrpcThreads()::isAnyNewOneBusy);
     private volatile @Nullable Thread thread;
 
     /**
@@ -52,6 +53,11 @@ public final class ThreadEventLoop implements EventLoop {
             // The loop has stopped. A listener may still run then.
             return () -> {};
         }
+    }
+
+    @Override
+    public Timer scheduleExcludingStart(long delayMs, Runnable task) {
+        return startup.schedule(delayMs, guarded(task));
     }
 
     @Override

@@ -3,7 +3,9 @@
 package io.roster.client.internal.session;
 
 import io.roster.client.RosterException;
+import io.roster.client.internal.loop.Backoff;
 import io.roster.proto.v1.Reply;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +15,17 @@ import org.jspecify.annotations.Nullable;
  * on the next one; so sending it twice must have the effect of sending it once. All methods run on the loop.
  */
 public abstract class Call<T> {
+    protected static final Backoff RETRIES = new Backoff(100, 2_000, new Random());
+
     private final String operation;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
     private long requestKey;
     private long revision;
     private String lastError = "";
+    private long timeoutMs;
+    private @Nullable Session sentOn;
+    /** The rejection after which the call is being retried on the same session. */
+    private @Nullable RosterException rejection;
 
     /**
      * @param operation the operation and its subject, for error messages
@@ -30,6 +38,11 @@ public abstract class Call<T> {
     protected void begin() {}
 
     protected abstract void sendOn(Session session);
+
+    /** Whether the call changes no data, so that it is retried if a busy server asks for that. */
+    protected boolean isRead() {
+        return false;
+    }
 
     /**
      * Handles a successful reply and returns the call's result. It is also called if the call has failed meanwhile, because it
@@ -116,7 +129,37 @@ public abstract class Call<T> {
             lastError(reply.getMessage());
             answerFromMemory();
         } else {
-            fail(ProtoMapper.exception(operation, reply));
+            failOrRetry(new Rejection(ProtoMapper.exception(operation, reply), reply.getRetryAfterMs()));
+        }
+    }
+
+    /** Sends the call for the first time on a session. */
+    final void send(Session session, long ownTimeoutMs) {
+        timeoutMs = ownTimeoutMs;
+        sentOn = session;
+        rejection = null;
+        sendOn(session);
+    }
+
+    /** Sends a read again after the delay that the server asks for. At the timeout, it fails with this rejection. */
+    protected final void failOrRetry(Rejection rejected) {
+        Session session = sentOn;
+        if (session == null || !isRead() || !rejected.asksForRetry() || rejected.retryAfterMs() >= timeoutMs) {
+            fail(rejected.exception());
+            return;
+        }
+        rejection = rejected.exception();
+        session.ifInUseAfter(RETRIES.delayMs(0, rejected.retryAfterMs()), () -> {
+            if (!answer.isDone()) {
+                sendOn(session);
+            }
+        });
+    }
+
+    /** The time is over. A server that has rejected the call has responded, so this is no outage. */
+    final void failIfRejected() {
+        if (rejection != null && sentOn != null && sentOn.isInUse()) {
+            fail(rejection);
         }
     }
 

@@ -23,6 +23,7 @@ public final class Calls {
     private static final long CACHE_TIMEOUT_MS = 5_000;
 
     private final EventLoop loop;
+    private final EventLoop.Scheduler timeouts;
     private final long timeoutMs;
     private final boolean subscribesOffline;
     private final Supplier<String> connectionState;
@@ -42,11 +43,18 @@ public final class Calls {
     private EventLoop.@Nullable Timer offlineTimer;
 
     /**
+     * @param timeouts measures the timeout
      * @param subscribesOffline whether subscriptions stay in effect instead of timing out
      * @param connectionState the state of the connection for timeout messages; any thread
      */
-    public Calls(EventLoop loop, long timeoutMs, boolean subscribesOffline, Supplier<String> connectionState) {
+    public Calls(
+            EventLoop loop,
+            EventLoop.Scheduler timeouts,
+            long timeoutMs,
+            boolean subscribesOffline,
+            Supplier<String> connectionState) {
         this.loop = loop;
+        this.timeouts = timeouts;
         this.timeoutMs = timeoutMs;
         this.subscribesOffline = subscribesOffline;
         this.connectionState = connectionState;
@@ -89,7 +97,7 @@ public final class Calls {
         isDenied = false;
         isOffline = false;
         cancelOfflineTimer();
-        List.copyOf(pending).forEach(call -> call.sendOn(ready));
+        List.copyOf(pending).forEach(call -> call.send(ready, timeoutMs));
     }
 
     /** Any thread, before the client connects. */
@@ -107,7 +115,7 @@ public final class Calls {
         session = null;
         if (!isClosed) {
             List.copyOf(pending).forEach(Call::answerFromMemory);
-            offlineTimer = loop.schedule(timeoutMs, () -> {
+            offlineTimer = timeouts.schedule(timeoutMs, () -> {
                 isOffline = true;
                 List.copyOf(pending).forEach(call -> call.answerFromCache(() -> continueOffline(call)));
             });
@@ -127,7 +135,7 @@ public final class Calls {
 
     private void start(Call<?> call) {
         // If the loop was busy, the answer may have arrived meanwhile: what waits in the queue comes first.
-        EventLoop.Timer timer = loop.schedule(timeoutMs, () -> loop.execute(() -> timeOut(call)));
+        EventLoop.Timer timer = timeouts.schedule(timeoutMs, () -> loop.execute(() -> timeOut(call)));
         pending.add(call);
         var unused = call.answer().whenComplete((answer, failure) -> {
             timer.cancel();
@@ -144,7 +152,7 @@ public final class Calls {
                 call.answerFromMemory();
             }
             if (session != null && !call.answer().isDone()) {
-                call.sendOn(session);
+                call.send(session, timeoutMs);
             } else if (isOffline && !call.answer().isDone()) {
                 call.answerFromCache(() -> continueOffline(call));
             }
@@ -154,6 +162,7 @@ public final class Calls {
     }
 
     private void timeOut(Call<?> call) {
+        call.failIfRejected();
         call.answerFromMemory();
         if (!call.answer().isDone()) {
             EventLoop.Timer slowDisk = loop.schedule(CACHE_TIMEOUT_MS, () -> failUnanswered(call));

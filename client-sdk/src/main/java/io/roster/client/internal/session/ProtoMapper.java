@@ -71,8 +71,12 @@ public final class ProtoMapper {
                         Unsubscribe.newBuilder().setService(ref(key.service())).setView(message(key.view())));
     }
 
-    public static ClientMessage.Builder query(ServiceName service) {
-        return ClientMessage.newBuilder().setQuery(Query.newBuilder().setService(ref(service)));
+    public static ClientMessage.Builder query(SubscriptionKey key) {
+        Query.Builder query = Query.newBuilder().setService(ref(key.service()));
+        if (!key.view().equals(View.ALL)) {
+            query.setView(message(key.view()));
+        }
+        return ClientMessage.newBuilder().setQuery(query);
     }
 
     public static ServiceRef ref(ServiceName service) {

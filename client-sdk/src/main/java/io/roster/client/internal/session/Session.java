@@ -84,6 +84,14 @@ public final class Session {
         void onEnd(Session session, String cause, long retryAfterMs);
     }
 
+    /** Is called on the loop when a call beside the stream has failed. */
+    @FunctionalInterface
+    public interface OnFailure {
+
+        /** Gets the status, and the delay that the server asks for before the next attempt, or 0. */
+        void accept(Status status, long retryAfterMs);
+    }
+
     private enum State {
         NEW,
         OPENING,
@@ -132,7 +140,7 @@ public final class Session {
         assert loop.inLoop();
         this.hello = hello;
         state = State.OPENING;
-        openTimeout = loop.schedule(CONNECT_TIMEOUT_MS, () -> {
+        openTimeout = loop.scheduleExcludingStart(CONNECT_TIMEOUT_MS, () -> {
             if (isRetry && channel.getState(false) == ConnectivityState.READY) {
                 openTimeout = loop.schedule(BUSY_TIMEOUT_MS - CONNECT_TIMEOUT_MS, () -> onTimeout(BUSY_TIMEOUT_MS));
             } else {
@@ -215,11 +223,7 @@ public final class Session {
 
     /** Makes a unary call beside the stream. Exactly one of the callbacks is called, unless the session ends before. */
     public <Q, R> void call(
-            MethodDescriptor<Q, R> method,
-            Q request,
-            long timeoutMs,
-            Consumer<R> onResponse,
-            Consumer<Status> onFailure) {
+            MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<R> onResponse, OnFailure onFailure) {
         assert loop.inLoop();
         CallOptions options = server.getCallOptions().withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
@@ -232,8 +236,7 @@ public final class Session {
      * @param onEnd is called once, unless the session ends before
      * @return ends the stream; the callbacks may still be called
      */
-    public <Q, R> Runnable stream(
-            MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse, Consumer<Status> onEnd) {
+    public <Q, R> Runnable stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse, OnFailure onEnd) {
         assert loop.inLoop();
         ClientCall<Q, R> call = channel.newCall(method, server.getCallOptions());
         ClientCalls.asyncServerStreamingCall(call, request, new LoopObserver<>(onResponse, onEnd));
@@ -257,13 +260,13 @@ public final class Session {
     private final class LoopObserver<R> implements StreamObserver<R> {
 
         private final Consumer<R> onResponse;
-        private final Consumer<Status> onEnd;
+        private final OnFailure onEnd;
         private final int tokenNumber = login.tokenNumber();
 
         /** gRPC serializes the callbacks that use it. */
         private boolean wasAccepted;
 
-        LoopObserver(Consumer<R> onResponse, Consumer<Status> onEnd) {
+        LoopObserver(Consumer<R> onResponse, OnFailure onEnd) {
             this.onResponse = onResponse;
             this.onEnd = onEnd;
         }
@@ -282,7 +285,7 @@ public final class Session {
             if (!wasAccepted && status.getCode() == Status.Code.UNAUTHENTICATED) {
                 loop.execute(() -> login.onRejected(tokenNumber, isRenewed -> onRejected(status, isRenewed)));
             } else {
-                loop.execute(() -> onEnd.accept(status));
+                loop.execute(() -> onEnd.accept(status, Rejection.retryAfterMsOf(failure)));
             }
         }
 
@@ -290,10 +293,10 @@ public final class Session {
         private void onRejected(Status status, boolean isRenewed) {
             if (isRenewed) {
                 // UNAVAILABLE would mean an outage, and a read would be answered from memory.
-                onEnd.accept(Status.CANCELLED.withDescription(status.getDescription()));
+                onEnd.accept(Status.CANCELLED.withDescription(status.getDescription()), 0);
             } else {
                 owner.onDenied();
-                onEnd.accept(status);
+                onEnd.accept(status, 0);
             }
         }
 

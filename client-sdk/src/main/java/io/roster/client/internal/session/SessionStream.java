@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client.internal.session;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.roster.client.internal.loop.EventLoop;
@@ -20,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class SessionStream implements ClientResponseObserver<ClientMessage, ServerMessage> {
     /** Received messages that wait for the loop: enough to keep it busy, and a limit for its queue. */
     private static final int WINDOW = 64;
-
-    private static final Metadata.Key<String> RETRY_PUSHBACK =
-            Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Is called once when the stream has ended with an error. */
     @FunctionalInterface
@@ -90,13 +85,8 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
         if (ProtoMapper.isDenial(failure)) {
             loop.execute(onDenied);
         }
-        long retryAfterMs = retryAfterMs(Status.trailersFromThrowable(failure));
+        long retryAfterMs = Rejection.retryAfterMsOf(failure);
         loop.execute(() -> onEnd.ended(ConnectionError.text(failure), retryAfterMs));
-    }
-
-    private static long retryAfterMs(@Nullable Metadata trailers) {
-        String text = trailers == null ? null : trailers.get(RETRY_PUSHBACK);
-        return text == null || !text.matches("\\d{1,9}") ? 0 : Long.parseLong(text);
     }
 
     @Override

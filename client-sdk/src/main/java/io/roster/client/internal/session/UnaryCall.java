@@ -5,15 +5,11 @@ package io.roster.client.internal.session;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.roster.client.RosterException;
-import io.roster.client.internal.loop.Backoff;
 import io.roster.proto.v1.Reply;
-import java.util.Random;
 import java.util.function.Consumer;
 
 /** A call that uses requests of its own instead of the session's stream. */
 public abstract class UnaryCall<T> extends Call<T> {
-    private static final Backoff RETRIES = new Backoff(100, 2_000, new Random());
-
     private final long timeoutMs;
     private int failures;
 
@@ -25,11 +21,11 @@ public abstract class UnaryCall<T> extends Call<T> {
     /** Sends a request. If the server cannot answer it now, or the session ends, the call is sent again. */
     protected final <Q, R> void request(
             Session session, MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse) {
-        session.call(method, request, timeoutMs, onResponse, status -> {
+        session.call(method, request, timeoutMs, onResponse, (status, retryAfterMs) -> {
             if (isTemporary(status)) {
                 retry(session, status);
             } else {
-                onRefusal(status);
+                onRefusal(status, retryAfterMs);
             }
         });
     }
@@ -56,8 +52,8 @@ public abstract class UnaryCall<T> extends Call<T> {
         };
     }
 
-    protected void onRefusal(Status status) {
-        fail(exception(operation(), status));
+    protected void onRefusal(Status status, long retryAfterMs) {
+        failOrRetry(new Rejection(exception(operation(), status), retryAfterMs));
     }
 
     /** The exception for a refused request. */

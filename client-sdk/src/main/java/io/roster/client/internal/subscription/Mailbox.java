@@ -5,7 +5,6 @@ package io.roster.client.internal.subscription;
 import io.roster.client.internal.loop.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +17,24 @@ public abstract class Mailbox<T> implements Runnable {
     /** The client logs a warning when one call of a listener takes longer. */
     static final long SLOW_CALL_MS = 5_000;
 
+    /** The delay after an executor has rejected the task. It doubles up to {@link #LAST_RETRY_MS}. */
+    static final long FIRST_RETRY_MS = 25;
+
+    static final long LAST_RETRY_MS = 1_000;
+    /** An executor may discard a task in silence. One that has not started by then is submitted again. */
+    static final long DISCARDED_MS = 5_000;
+    /** That time doubles up to this one, because a blocked executor collects the tasks. */
+    private static final long LAST_DISCARDED_MS = 60_000;
+
     /** The mailbox whose listener a thread is running, of any client. */
     private static final ThreadLocal<Mailbox<?>> RUNNING = new ThreadLocal<>();
+
+    private enum State {
+        IDLE,
+        /** The next task that the executor starts calls the listener. Others do nothing, so values keep their order. */
+        DUE,
+        RUNNING
+    }
 
     private final Logger log = LoggerFactory.getLogger(getClass());
     private final Object subject;
@@ -28,8 +43,12 @@ public abstract class Mailbox<T> implements Runnable {
     private final EventLoop loop;
     /** Guarded by this. */
     private @Nullable T latest;
-    /** Guarded by this. Whether the executor has this mailbox; it never has it twice, so values keep their order. */
-    private boolean isScheduled;
+    /** Guarded by this. */
+    private State state = State.IDLE;
+    /** Guarded by this. Submits the task again while it is due. */
+    private EventLoop.@Nullable Timer retry;
+    /** Guarded by this. The submissions since the listener was last called. */
+    private int submissions;
     /** Guarded by this. */
     private boolean isClosed;
 
@@ -58,17 +77,18 @@ public abstract class Mailbox<T> implements Runnable {
     public final void put(T value) {
         synchronized (this) {
             latest = value;
-            if (isScheduled || isClosed) {
+            if (state != State.IDLE || isClosed) {
                 return;
             }
-            isScheduled = true;
+            state = State.DUE;
         }
-        schedule();
+        submit();
     }
 
     public final synchronized void close() {
         isClosed = true;
         latest = null;
+        cancelRetry();
         ofLatest.complete(null);
         ofTaken.complete(null);
     }
@@ -103,25 +123,33 @@ public abstract class Mailbox<T> implements Runnable {
     @Override
     public final void run() {
         T value = take();
-        if (value != null) {
-            deliverMeasured(value);
+        if (value == null) {
+            return;
         }
+        deliverMeasured(value);
         synchronized (this) {
             ofTaken.complete(null);
             if (latest == null) {
-                isScheduled = false;
+                state = State.IDLE;
                 return;
             }
+            state = State.DUE;
         }
-        schedule();
+        submit();
     }
 
     private synchronized @Nullable T take() {
+        if (state != State.DUE || isClosed) {
+            return null;
+        }
+        state = State.RUNNING;
+        submissions = 0;
+        cancelRetry();
         T value = latest;
         latest = null;
         ofTaken = ofLatest;
         ofLatest = new CompletableFuture<>();
-        return isClosed ? null : value;
+        return value;
     }
 
     @SuppressWarnings("CatchThrowable") // A failure of the listener must not stop its later events.
@@ -147,17 +175,42 @@ public abstract class Mailbox<T> implements Runnable {
                 SLOW_CALL_MS);
     }
 
-    private void schedule() {
+    private void submit() {
+        int earlier;
+        synchronized (this) {
+            if (state != State.DUE || isClosed) {
+                return;
+            }
+            earlier = submissions++;
+            if (!(executor instanceof ListenerThreads)) {
+                submitAgain(DISCARDED_MS, LAST_DISCARDED_MS);
+            }
+        }
         try {
             executor.execute(this);
-        } catch (RejectedExecutionException e) {
-            log.warn(
-                    "the listener executor rejected an event of {}; the listener gets this change with the next event",
-                    subject,
-                    e);
-            synchronized (this) {
-                isScheduled = false;
+        } catch (RuntimeException rejection) {
+            if (earlier == 0) {
+                log.warn(
+                        "the listener executor rejected an event of {}; trying again: {}",
+                        subject,
+                        rejection.toString());
             }
+            submitAgain(FIRST_RETRY_MS, LAST_RETRY_MS);
+        }
+    }
+
+    private synchronized void submitAgain(long firstMs, long lastMs) {
+        if (state == State.DUE && !isClosed) {
+            cancelRetry();
+            int doublings = Math.min(Math.max(0, submissions - 1), 10);
+            retry = loop.schedule(Math.min(firstMs << doublings, lastMs), this::submit);
+        }
+    }
+
+    private synchronized void cancelRetry() {
+        if (retry != null) {
+            retry.cancel();
+            retry = null;
         }
     }
 }

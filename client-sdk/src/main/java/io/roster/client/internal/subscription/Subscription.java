@@ -13,6 +13,7 @@ import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.SnapshotParts;
 import io.roster.client.internal.session.SubscriptionKey;
+import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Diff;
 import io.roster.proto.v1.Have;
 import io.roster.proto.v1.Reply;
@@ -36,6 +37,9 @@ final class Subscription {
     private final Backoff backoff;
     private final LocalCache cache;
     private final CacheKey<Snapshot> cacheKey;
+    /** Ends an implicit subscription that a server has rejected; null for an explicit one, which keeps trying. */
+    private final @Nullable Runnable onRejected;
+
     private final SnapshotParts parts = new SnapshotParts();
     private final List<ListenerMailbox> mailboxes = new ArrayList<>();
 
@@ -52,6 +56,8 @@ final class Subscription {
 
     private boolean isCurrent;
     private boolean savesLists = true;
+    /** Whether a server has denied access, and none has confirmed the list since. */
+    private boolean isDenied;
     /** Whether the full list was requested. Diffs are ignored until it arrives. */
     private boolean awaitsSnapshot = true;
 
@@ -59,7 +65,9 @@ final class Subscription {
     private EventLoop.@Nullable Timer retry;
     private volatile @Nullable InstanceList list;
 
-    Subscription(EventLoop loop, SubscriptionKey key, Backoff backoff, LocalCache cache) {
+    Subscription(
+            EventLoop loop, SubscriptionKey key, Backoff backoff, LocalCache cache, @Nullable Runnable onRejected) {
+        this.onRejected = onRejected;
         this.loop = loop;
         this.key = key;
         this.backoff = backoff;
@@ -159,6 +167,7 @@ final class Subscription {
 
     /** A server has denied access. If the list is from the local cache, listeners get an empty one. */
     void onDenied() {
+        isDenied = true;
         if (savedAt != null) {
             savedAt = null;
             view = new ServiceView(key.view());
@@ -187,8 +196,11 @@ final class Subscription {
         completeListed();
     }
 
-    /** Ends the subscription; its listeners receive no more events. */
+    /** Ends the subscription; its listeners receive no more events. Its last list stays in memory for an outage. */
     void end() {
+        if (list != null && savedAt == null && !isDenied) {
+            keepInMemory(list);
+        }
         session = null;
         mailboxes.forEach(ListenerMailbox::close);
         mailboxes.clear();
@@ -243,7 +255,9 @@ final class Subscription {
     }
 
     private void subscribe(Session ready, @Nullable Have have) {
-        ready.send(ProtoMapper.subscribe(key, have), reply -> onReply(ready, have, reply));
+        ClientMessage.Builder request = ProtoMapper.subscribe(key, have);
+        request.getSubscribeBuilder().setImplicit(onRejected != null);
+        ready.send(request, reply -> onReply(ready, have, reply));
     }
 
     private void onReply(Session ready, @Nullable Have have, Reply reply) {
@@ -251,12 +265,7 @@ final class Subscription {
             return;
         }
         if (reply.getCode() != Reply.Code.CODE_OK) {
-            log.warn("cannot resubscribe to {}: {}", key, ProtoMapper.text(reply));
-            if (ProtoMapper.isDenial(reply)) {
-                cache.onDenied(cacheKey);
-                onDenied();
-            }
-            subscribeLater();
+            onRejection(reply);
         } else if (reply.hasHave()) {
             view.continueFrom(reply.getHave());
             becomeCurrent();
@@ -266,7 +275,22 @@ final class Subscription {
         }
     }
 
+    private void onRejection(Reply reply) {
+        if (ProtoMapper.isDenial(reply)) {
+            cache.onDenied(cacheKey);
+            onDenied();
+        }
+        if (onRejected == null) {
+            log.warn("cannot resubscribe to {}: {}", key, ProtoMapper.text(reply));
+            subscribeLater();
+        } else {
+            log.debug("cannot subscribe to {}, so each choice asks the server: {}", key, ProtoMapper.text(reply));
+            onRejected.run();
+        }
+    }
+
     private void becomeCurrent() {
+        isDenied = false;
         isCurrent = true;
         savedAt = null;
         attempt = 0;
@@ -320,16 +344,18 @@ final class Subscription {
             mailboxes.forEach(mailbox -> mailbox.put(now));
             if (savesLists && !now.isStale()) {
                 cache.save(cacheKey, () -> ServiceView.toCache(now));
-                updateLookup(now);
+                if (cache.fromMemory(cacheKey) != null) {
+                    // Lookups must not fall back to an older list.
+                    keepInMemory(now);
+                }
             }
         }
     }
 
-    /** After the subscription has ended, lookups must not fall back to a list from before it. */
-    private void updateLookup(InstanceList now) {
+    private void keepInMemory(InstanceList last) {
         Have have = view.have();
-        if (have != null && cache.fromMemory(cacheKey) != null) {
-            cache.keepInMemory(cacheKey, have.getEpoch(), have.getRevision(), now);
+        if (have != null) {
+            cache.keepInMemory(cacheKey, have.getEpoch(), have.getRevision(), last);
         }
     }
 }

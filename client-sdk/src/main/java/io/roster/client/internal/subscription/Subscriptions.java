@@ -53,6 +53,9 @@ public final class Subscriptions {
     private final Backoff backoff;
     private final String namespace;
     private final Map<SubscriptionKey, Subscription> subscriptions = new ConcurrentHashMap<>();
+    /** Never has a key of {@link #subscriptions}: a stream has one subscription for each. */
+    private final ImplicitSubscriptions implicit;
+
     private @Nullable Session session;
     private @Nullable ListReceipts receipts;
     private int listeners;
@@ -74,6 +77,7 @@ public final class Subscriptions {
         this.executor = executor;
         this.backoff = new Backoff(RETRY_FIRST_MS, RETRY_MAX_MS, random);
         this.namespace = namespace;
+        this.implicit = new ImplicitSubscriptions(loop, cache, backoff);
     }
 
     public Call<Void> subscribe(SubscriptionKey key, ServiceListener listener) {
@@ -84,10 +88,24 @@ public final class Subscriptions {
         return calls.submit(new Unsubscribing(key, listener));
     }
 
-    /** The whole list of a service; null unless the client is subscribed to it and has received it. */
-    public @Nullable InstanceList list(ServiceName service) {
-        Subscription subscription = subscriptions.get(new SubscriptionKey(service, View.ALL));
+    /** A list; null unless the application is subscribed to it and has received it. */
+    public @Nullable InstanceList list(SubscriptionKey key) {
+        Subscription subscription = subscriptions.get(key);
         return subscription == null ? null : subscription.list();
+    }
+
+    /** The same for an implicit subscription, which this call keeps from expiring. */
+    public @Nullable InstanceList implicitList(SubscriptionKey key) {
+        return implicit.list(key);
+    }
+
+    /** A lookup for a choice has returned the current list. It is followed while there is something to choose. Loop only. */
+    public void onLookupForChoice(SubscriptionKey key, InstanceList list) {
+        if (list.select(true).isEmpty()) {
+            implicit.end(key);
+        } else if (!subscriptions.containsKey(key)) {
+            implicit.start(key);
+        }
     }
 
     /** The subscribed services, sorted. */
@@ -101,23 +119,28 @@ public final class Subscriptions {
 
     /**
      * Completes like a change of a service, but not before the subscribed list has it. So the client reads its own
-     * writes. Any thread.
+     * writes. Implicit subscriptions of the service end instead, so that the next choice asks the server. Any thread.
      *
      * @param timeoutMs after this time, only the change itself is awaited
      */
     public CompletableFuture<Void> whenListed(ServiceName service, Call<Void> change, long timeoutMs) {
         Subscription subscription = subscriptions.get(new SubscriptionKey(service, View.ALL));
         CompletableFuture<Void> listed = new CompletableFuture<>();
-        boolean waits = subscription != null
-                && loop.execute(() -> {
-                    EventLoop.Timer timeout = loop.schedule(timeoutMs, () -> listed.complete(null));
-                    var unused = change.answer()
-                            .thenCompose(applied -> {
-                                subscription.whenListed(change.revision(), listed);
-                                return listed;
-                            })
-                            .whenComplete((done, failure) -> timeout.cancel());
-                });
+        boolean waits = loop.execute(() -> {
+            EventLoop.Timer timeout =
+                    subscription == null ? () -> {} : loop.schedule(timeoutMs, () -> listed.complete(null));
+            var unused = change.answer()
+                    .thenCompose(applied -> {
+                        implicit.end(service);
+                        if (subscription == null) {
+                            listed.complete(null);
+                        } else {
+                            subscription.whenListed(change.revision(), listed);
+                        }
+                        return listed;
+                    })
+                    .whenComplete((done, failure) -> timeout.cancel());
+        });
         return waits ? change.answer().thenCompose(applied -> listed) : change.answer();
     }
 
@@ -147,12 +170,14 @@ public final class Subscriptions {
     /** Keeps the present lists in the local cache, so that the next start finds this client's instances in them. */
     public void stopSaving() {
         subscriptions.values().forEach(Subscription::stopSaving);
+        implicit.stopSaving();
     }
 
     /** Ends all subscriptions without a message to the server. */
     public void close() {
         subscriptions.values().forEach(Subscription::end);
         subscriptions.clear();
+        implicit.close();
     }
 
     /** Subscribes again on a new session. */
@@ -164,22 +189,28 @@ public final class Subscriptions {
                 subscription.resume(ready);
             }
         }
+        implicit.resume(ready);
     }
 
     public void onLost() {
         session = null;
         subscriptions.values().forEach(Subscription::onLost);
+        implicit.onLost();
     }
 
     /** A server has denied the client access. */
     public void onDenied() {
         subscriptions.values().forEach(Subscription::onDenied);
+        implicit.onDenied();
     }
 
     /** The server has sent a snapshot or a diff, or asks for a receipt. */
     public void onPush(ServerMessage push) {
         if (push.hasReceiptRequest()) {
             Objects.requireNonNull(receipts).onRequest(push.getReceiptRequest());
+        } else if (push.getSnapshot().getDenied()) {
+            implicit.onDenied(
+                    key(push.getSnapshot().getService(), push.getSnapshot().getView()));
         } else if (push.hasSnapshot()) {
             Snapshot snapshot = push.getSnapshot();
             Subscription subscription = find(snapshot.getService(), snapshot.getView());
@@ -208,7 +239,13 @@ public final class Subscriptions {
     }
 
     private @Nullable Subscription find(ServiceRef service, io.roster.proto.v1.View view) {
-        return subscriptions.get(new SubscriptionKey(ProtoMapper.service(service, namespace), ProtoMapper.view(view)));
+        SubscriptionKey key = key(service, view);
+        Subscription explicit = subscriptions.get(key);
+        return explicit == null ? implicit.find(key) : explicit;
+    }
+
+    private SubscriptionKey key(ServiceRef service, io.roster.proto.v1.View view) {
+        return new SubscriptionKey(ProtoMapper.service(service, namespace), ProtoMapper.view(view));
     }
 
     /** Removes a listener; returns true if it was the last one, so that the subscription has ended. */
@@ -250,8 +287,9 @@ public final class Subscriptions {
                                 + " service listeners; unsubscribe those that are no longer used"));
                 return;
             }
+            implicit.end(key);
             Subscription subscription =
-                    subscriptions.computeIfAbsent(key, any -> new Subscription(loop, key, backoff, cache));
+                    subscriptions.computeIfAbsent(key, any -> new Subscription(loop, key, backoff, cache, null));
             isAdded = subscription.add(new ListenerMailbox(key, listener, executor, loop));
             if (isAdded) {
                 listeners++;
@@ -277,6 +315,20 @@ public final class Subscriptions {
             Subscription subscription = subscriptions.get(key);
             if (isAnsweredOffline && subscription != null && session != null && session == failedOn) {
                 subscription.resume(session);
+            }
+        }
+
+        @Override
+        protected boolean isRead() {
+            return true;
+        }
+
+        /** An idle gRPC channel subscribes again when it wakes up, which may be during an outage. */
+        @Override
+        protected void answerFromMemory() {
+            InstanceList last = cache.fromMemory(CacheKey.instances(key.service(), key.view()));
+            if (last != null && !answer().isDone()) {
+                restore(Saved.before(last.cacheAge().orElseThrow(), ServiceView.toCache(last)));
             }
         }
 
@@ -314,7 +366,9 @@ public final class Subscriptions {
             if (session != null && subscription != null) {
                 subscription.onSubscribed(session);
             } else if (session != null) {
-                // The call has timed out or was withdrawn before this reply.
+                // The call has timed out or was withdrawn before this reply. The server has one subscription
+                // for each key, so an implicit one of the meantime ends too.
+                implicit.end(key);
                 session.send(ProtoMapper.unsubscribe(key), ignored -> {});
             }
             return null;

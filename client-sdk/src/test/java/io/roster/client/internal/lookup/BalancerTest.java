@@ -7,8 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.ServiceName;
+import io.roster.client.View;
+import io.roster.client.internal.session.SubscriptionKey;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,36 +26,49 @@ final class BalancerTest {
 
         assertThat(IntStream.range(0, 200)
                         .map(any -> new Balancers()
-                                .next(ServiceName.of("shop", "pay"), list)
+                                .next(new SubscriptionKey(ServiceName.of("shop", "pay"), View.ALL), list)
                                 .orElseThrow()
                                 .port()))
                 .contains(1, 2, 3);
     }
 
     @Test
-    void theFirstChoiceFollowsTheWeightsAndEveryRoundIsExact() {
-        InstanceList list = of(weighted(1, 1), weighted(2, 4), weighted(3, 2));
-        List<Integer> round = List.of(1, 2, 2, 2, 2, 3, 3);
-        for (int i = 0; i < 7; i++) {
-            balancer = new Balancer((i + 0.5) / 7);
+    void equalWeightsTakeTurnsExactly() {
+        balancer = new Balancer(-2);
 
-            assertThat(picks(7, list)).startsWith(round.get(i)).containsExactlyInAnyOrderElementsOf(round);
-            assertThat(picks(7, list)).containsExactlyInAnyOrderElementsOf(round);
+        assertThat(balancer.next(of())).isEmpty();
+        assertThat(picks(6, of(weighted(1, 0.1), weighted(2, 0.1), weighted(3, 0.1))))
+                .containsExactly(2, 3, 1, 2, 3, 1);
+    }
+
+    @Test
+    void threadsShareTheTurnsExactly() {
+        InstanceList list = of(weighted(1, 1), weighted(2, 1), weighted(3, 1));
+
+        assertThat(IntStream.range(0, 30_000)
+                        .parallel()
+                        .mapToObj(any -> balancer.next(list).orElseThrow())
+                        .collect(Collectors.groupingBy(Instance::port, Collectors.counting())))
+                .isEqualTo(Map.of(1, 10_000L, 2, 10_000L, 3, 10_000L));
+    }
+
+    @Test
+    void everyRunOfChoicesFollowsTheWeights() {
+        List<Integer> picks = picks(5_000, of(weighted(1, 1), weighted(2, 4), weighted(3, 2)));
+
+        for (int from = 0; from + 70 <= picks.size(); from++) {
+            List<Integer> run = picks.subList(from, from + 70);
+            assertThat(Collections.frequency(run, 1)).isBetween(8, 12);
+            assertThat(Collections.frequency(run, 2)).isBetween(38, 42);
         }
     }
 
     @Test
-    void theRotationContinuesFromTheFirstChoice() {
-        balancer = new Balancer(0.5);
+    void aChangeOfWeightsCausesNoBurst() {
+        picks(4_000, of(weighted(1, 10_000), weighted(2, 1)));
 
-        assertThat(balancer.next(of())).isEmpty();
-        assertThat(picks(6, of(weighted(1, 1), weighted(2, 1), weighted(3, 1)))).containsExactly(2, 3, 1, 2, 3, 1);
-        assertThat(picks(1, of(weighted(1, 1)))).containsExactly(1);
-    }
-
-    @Test
-    void picksInstancesInProportionToTheirWeights() {
-        assertThat(picks(7, of(weighted(1, 5), weighted(2, 1), weighted(3, 1)))).containsExactly(1, 1, 2, 1, 3, 1, 1);
+        assertThat(picks(4, of(weighted(1, 1), weighted(2, 1)))).containsExactly(1, 2, 1, 2);
+        assertThat(picks(6, of(weighted(1, 1), weighted(2, 2)))).contains(1, 2);
     }
 
     @Test

@@ -21,8 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 final class ListenerMailboxTest {
@@ -104,28 +108,46 @@ final class ListenerMailboxTest {
         assertThat(events.get(1).added()).containsExactly(B);
     }
 
-    @Test
-    void changesRefusedByTheExecutorAreReportedWithTheNextOne() {
-        List<Runnable> accepted = new ArrayList<>();
-        boolean[] isFull = {true};
-        ListenerMailbox refused = new ListenerMailbox(
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListenerGetsTheNewestListOnceItsExecutorHasRoom(boolean discardsInSilence) {
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        ListenerMailbox crowded = new ListenerMailbox(
                 KEY,
                 events::add,
                 task -> {
-                    if (isFull[0]) {
+                    if (!isFull.get()) {
+                        executor.add(task);
+                    } else if (!discardsInSilence) {
                         throw new RejectedExecutionException("full");
                     }
-                    accepted.add(task);
                 },
                 loop);
-        refused.put(of(A));
-        isFull[0] = false;
+        crowded.put(of(A));
+        crowded.put(of(A, B));
+        CompletableFuture<Void> confirmed = crowded.whenDelivered();
+        loop.advance(Mailbox.DISCARDED_MS - 1);
+        assertThat(confirmed).isNotDone();
 
-        refused.put(of(A, B));
-        accepted.forEach(Runnable::run);
+        isFull.set(false);
+        loop.advance(Mailbox.LAST_RETRY_MS);
+        drain();
 
+        assertThat(events)
+                .singleElement()
+                .satisfies(event -> assertThat(event.added()).containsExactly(A, B));
+        assertThat(confirmed).isDone();
+        assertThat(loop.timers()).isZero();
+    }
+
+    @Test
+    void aTaskThatWaitsForLongCallsTheListenerOnce() {
+        mailbox.put(of(A));
+        loop.advance(10 * 60_000);
+        assertThat(executor).hasSizeBetween(2, 15);
+
+        drain();
         assertThat(events).hasSize(1);
-        assertThat(events.get(0).added()).containsExactly(A, B);
     }
 
     @Test

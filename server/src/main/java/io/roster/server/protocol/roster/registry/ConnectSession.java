@@ -9,6 +9,8 @@ import io.roster.proto.v1.InstanceRef;
 import io.roster.proto.v1.Query;
 import io.roster.proto.v1.Receipt;
 import io.roster.proto.v1.Reply;
+import io.roster.proto.v1.ServerMessage;
+import io.roster.proto.v1.Snapshot;
 import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
 import io.roster.server.admin.api.NativeDecoder;
@@ -31,6 +33,8 @@ import io.roster.server.core.state.CallerLists;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Outbox;
+import io.roster.server.push.SubscriptionKind;
+import io.roster.server.push.SubscriptionView;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import java.util.List;
@@ -255,7 +259,8 @@ final class ConnectSession {
         parts.access().authorize(caller, Role.READ, service, "subscribe");
         View view = parts.decoder().view(subscribe.getView());
         long have = parts.have(subscribe.hasHave(), subscribe.getHave());
-        outbox.subscribe(service, view, have, subscribe.getHave().getDigest(), (revision, known) -> {
+        SubscriptionKind kind = subscribe.getImplicit() ? SubscriptionKind.IMPLICIT : SubscriptionKind.EXPLICIT;
+        outbox.subscribe(service, view, kind, have, subscribe.getHave().getDigest(), (revision, known) -> {
             if (known >= 0) {
                 replies.send(Reply.newBuilder()
                         .setRequestId(id)
@@ -291,12 +296,27 @@ final class ConnectSession {
     }
 
     /**
-     * Checks that the caller may still read what it is subscribed to.
+     * Checks that the caller may still read what it is subscribed to. An implicit subscription without permission ends.
      *
-     * @throws RegistryException if it may not
+     * @throws RegistryException if the caller may not keep another one
      */
     void reauthorize() {
+        outbox.subscriptions(SubscriptionKind.IMPLICIT).forEach(this::endUnlessPermitted);
         outbox.services().forEach(service -> parts.access().authorize(caller, Role.READ, service, "subscribe"));
+    }
+
+    private void endUnlessPermitted(SubscriptionView subscription) {
+        try {
+            parts.access().authorize(caller, Role.READ, subscription.service(), "subscribe");
+        } catch (RegistryException denial) {
+            outbox.unsubscribe(subscription.service(), subscription.view());
+            replies.sendEncoded(ServerMessage.newBuilder()
+                    .setSnapshot(Snapshot.newBuilder()
+                            .setService(NativeEncoder.ref(subscription.service()))
+                            .setView(NativeEncoder.view(subscription.view()))
+                            .setDenied(true))
+                    .build());
+        }
     }
 
     void onWritable() {

@@ -307,6 +307,7 @@ final class Handshake {
                 .setProtocolVersion(PROTOCOL_VERSION)
                 .setServerVersion(identity.version())
                 .setGracePeriodMs(gracePeriodMs)
+                .setAcceptsImplicitSubscriptions(true)
                 .addAllServers(ServerAddresses.of(parts.members(), out.port()));
     }
 }

@@ -1,0 +1,15 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.bench.library;
+
+/** What an application does with a client library. Thread: any. */
+interface Library {
+
+    void register(String service, String ip, int port) throws Exception;
+
+    /** Runs a task for the first list, and for each change. */
+    void subscribe(String service, Runnable onList) throws Exception;
+
+    /** Returns the port of one healthy instance. */
+    int choose(String service) throws Exception;
+}
