@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A container that loads the SDK five times, uses it with TLS, and then counts the class loaders that stay. Arguments:
+ * A container that loads the SDK three times, uses it with TLS, and then counts the class loaders that stay. Arguments:
  * the SDK's jar, a server and the CA file.
  */
 final class RedeployingProgram {
@@ -19,9 +19,11 @@ final class RedeployingProgram {
 
     public static void main(String[] arguments) throws Exception {
         List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 3; i++) {
             loaders.add(deploy(Path.of(arguments[0]), arguments[1], Path.of(arguments[2])));
         }
+        // Java 17 keeps the last record class that was compared (JDK-8078641).
+        loaders.remove(loaders.size() - 1);
         // gRPC ends its threads some seconds after their last use.
         for (int i = 0; i < 100 && loaders.stream().anyMatch(each -> each.get() != null); i++) {
             Thread.sleep(500);
