@@ -207,7 +207,7 @@ An application with Roster's starter and a test with Roster's JUnit extension. E
       </build>
     </profile>
     <profile>
-      <!-- Unless tests are selected by name, that test follows the others in a second JVM. The gate leaves it out. -->
+      <!-- Unless tests are selected by name, that test follows the others in a second JVM. -->
       <id>all-tests</id>
       <activation>
         <property>

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("spring")
 class RefreshIT {
 
-    private static final String NEWEST_BOOT = "4.2";
-    private static final String VERSIONS = System.getProperty("roster.refresh.versions", "3.5,4.0," + NEWEST_BOOT);
+    private static final String VERSIONS = System.getProperty("roster.refresh.versions", "3.5,4.0,4.2");
     private static final int SEQUENCES = Integer.getInteger("roster.refresh.sequences", 8);
 
     /** A regular expression for a part of the names of the tests to run. */
@@ -42,14 +41,12 @@ class RefreshIT {
             Variant.BOOTSTRAP,
             Variant.BOOTSTRAP_FILE);
 
-    private static final List<Case> SHORT_CASES = List.of(
+    private static final List<Case> CASES = List.of(
             new Case(Variant.PLAIN, "Feign timeout", Cases::aFeignTimeoutNeedsARestart),
             new Case(Variant.PLAIN, "rollback", Cases::aRollbackRemovesLogLevelsAndValues),
             new Case(Variant.PLAIN, "unused key", Cases::anUnusedKeyLeavesAllBeansAlone),
             new Case(Variant.BOOTSTRAP, "log group", Cases::aLevelReachesTheMembersOfAGroup),
-            new Case(Variant.BOOTSTRAP, "keeps listening", Cases::theImportKeepsListening));
-
-    private static final List<Case> OTHER_CASES = List.of(
+            new Case(Variant.BOOTSTRAP, "keeps listening", Cases::theImportKeepsListening),
             new Case(Variant.PLAIN, "older restart", Cases::aRolloutDoesNotWaitForAnOlderRestart),
             new Case(Variant.PLAIN, "overridden keys", Cases::overriddenKeysAreReportedWithTheirSources),
             new Case(Variant.PLAIN, "packaged files", Cases::importsCanOverridePackagedFiles),
@@ -66,17 +63,8 @@ class RefreshIT {
     private record Case(Variant variant, String name, Consumer<Deployment> body) {}
 
     @TestFactory
-    @Tag("gate")
-    Stream<DynamicNode> shortForm() {
-        List<Case> cases = new ArrayList<>(SHORT_CASES);
-        cases.add(sequence(Seed.VALUE * TURNS.size()));
-        return tests(NEWEST_BOOT, cases);
-    }
-
-    @TestFactory
     Stream<DynamicNode> allVersions() {
-        List<Case> cases = new ArrayList<>(SHORT_CASES);
-        cases.addAll(OTHER_CASES);
+        List<Case> cases = new ArrayList<>(CASES);
         IntStream.range(0, SEQUENCES).forEach(number -> cases.add(sequence(Seed.VALUE + number)));
         return Stream.of(VERSIONS.split(",", -1)).flatMap(boot -> tests(boot, cases));
     }

@@ -16,13 +16,13 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that use a released SDK run with today's, and compile. */
 @Tag("upgrade")
-@Tag("gate")
 class ReleasedProgramsTest {
 
     @TempDir
@@ -30,6 +30,13 @@ class ReleasedProgramsTest {
 
     static List<ReleasedState> states() throws IOException {
         return ReleasedState.all();
+    }
+
+    /** Each comparison takes 20 s. The last release has passed those with the earlier ones, so the gate needs only it. */
+    @Test
+    @Tag("gate")
+    void allPublicClassesOfTheLastReleaseAreCompatible() throws Exception {
+        allPublicClassesAreCompatible(ReleasedState.newest());
     }
 
     @ParameterizedTest
@@ -64,6 +71,7 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @MethodSource("states")
+    @Tag("gate")
     void aProgramCompiles(ReleasedState state) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();

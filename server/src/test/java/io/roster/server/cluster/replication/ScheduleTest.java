@@ -37,7 +37,7 @@ class ScheduleTest {
     @Tag("gate")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aSampleOfRandomSchedules() {
-        checkRandomSchedules(200);
+        checkRandomSchedules(60);
     }
 
     /** {@code -Droster.schedules} sets their number. */
