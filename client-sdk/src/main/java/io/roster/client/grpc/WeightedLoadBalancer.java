@@ -8,6 +8,7 @@ import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a connection to each instance and distributes the calls by weight among those that are connected. Instances that leave the
@@ -35,11 +38,18 @@ final class WeightedLoadBalancer extends LoadBalancer {
     /** The cluster that the target prefers. It is no part of the service config, which a channel may ignore. */
     static final Attributes.Key<String> PREFERRED_CLUSTER = Attributes.Key.create("io.roster.client.grpc.prefer");
 
+    /** How long the first calls wait for the preferred cluster, whose addresses may drop all packets. */
+    private static final long PREFERRED_WAIT_MS = 1_000;
+
     private static final Status NO_INSTANCES = Status.UNAVAILABLE.withDescription("the service has no instances");
 
     private final Helper helper;
     private final Map<List<SocketAddress>, Connection> connections = new LinkedHashMap<>();
     private String preferredCluster = "";
+    /** Whether calls have gone out. From then on, none waits while any instance is connected. */
+    private boolean hasServed;
+
+    private SynchronizationContext.@Nullable ScheduledHandle preferredWait;
     private Status failure = NO_INSTANCES;
 
     /** The connection to one instance. */
@@ -134,13 +144,38 @@ final class WeightedLoadBalancer extends LoadBalancer {
             }
             isConnecting |= connection.state != ConnectivityState.TRANSIENT_FAILURE;
         }
-        if (!ready.isEmpty()) {
+        if (!ready.isEmpty() && !awaitsPreferred()) {
+            hasServed = true;
             helper.updateBalancingState(ConnectivityState.READY, picker(ready));
         } else if (isConnecting) {
             helper.updateBalancingState(ConnectivityState.CONNECTING, new FixedResultPicker(PickResult.withNoResult()));
         } else {
             fail(failure);
         }
+    }
+
+    /** Otherwise the first connection would get the first calls, also whenever a rarely used channel wakes up. */
+    private boolean awaitsPreferred() {
+        if (hasServed) {
+            return false;
+        }
+        List<ConnectivityState> preferred = connections.values().stream()
+                .filter(connection -> connection.cluster.equals(preferredCluster))
+                .map(connection -> connection.state)
+                .filter(state -> state != ConnectivityState.TRANSIENT_FAILURE)
+                .toList();
+        if (preferred.isEmpty() || preferred.contains(ConnectivityState.READY)) {
+            return false;
+        }
+        if (preferredWait == null) {
+            preferredWait = helper.getSynchronizationContext()
+                    .schedule(
+                            this::update,
+                            PREFERRED_WAIT_MS,
+                            TimeUnit.MILLISECONDS,
+                            helper.getScheduledExecutorService());
+        }
+        return preferredWait.isPending();
     }
 
     private void fail(Status status) {
@@ -169,6 +204,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     @Override
     public void shutdown() {
+        if (preferredWait != null) {
+            preferredWait.cancel();
+        }
         connections.values().forEach(Connection::end);
         connections.clear();
     }

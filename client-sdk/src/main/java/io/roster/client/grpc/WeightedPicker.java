@@ -6,6 +6,7 @@ import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.PickSubchannelArgs;
 import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.LoadBalancer.SubchannelPicker;
+import io.roster.client.internal.lookup.Weights;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -13,8 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class WeightedPicker extends SubchannelPicker {
     private final List<PickResult> results;
 
-    /** The sum of the weights until each connection. */
-    private final double[] sums;
+    private final Weights weights;
 
     /**
      * @param subchannels at least one
@@ -22,26 +22,12 @@ final class WeightedPicker extends SubchannelPicker {
      */
     WeightedPicker(List<? extends Subchannel> subchannels, double[] weights) {
         results = subchannels.stream().map(PickResult::withSubchannel).toList();
-        sums = weights.clone();
-        for (int i = 1; i < sums.length; i++) {
-            sums[i] += sums[i - 1];
-        }
+        this.weights = new Weights(weights);
     }
 
     @Override
     public PickResult pickSubchannel(PickSubchannelArgs call) {
-        double chosen = ThreadLocalRandom.current().nextDouble() * sums[sums.length - 1];
-        int low = 0;
-        int high = sums.length - 1;
-        while (low < high) {
-            int middle = (low + high) / 2;
-            if (sums[middle] > chosen) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return results.get(low);
+        return results.get(weights.indexAt(ThreadLocalRandom.current().nextLong()));
     }
 
     @Override

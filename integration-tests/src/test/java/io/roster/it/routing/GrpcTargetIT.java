@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.client.grpc.RosterNameResolverProvider;
 import io.roster.it.fixture.Timeouts;
@@ -22,6 +23,8 @@ import io.roster.it.fixture.server.KillsServer;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.fixture.server.TestServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -282,6 +285,26 @@ class GrpcTargetIT {
             call(channel, 1);
             return far.calls() > farBefore;
         });
+    }
+
+    @Test
+    void theFirstCallWaitsForThePreferredClusterButNotForGood() throws Exception {
+        HealthServer far = program();
+        client.registerInstance("orders", far.instance().cluster("west").build());
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            client.registerInstance(
+                    "orders",
+                    Instance.builder("127.0.0.1", silent.getLocalPort())
+                            .cluster("east")
+                            .build());
+            call(channel(TARGET), 1);
+            long startNs = System.nanoTime();
+
+            call(channel(TARGET + "?prefer=east"), 1);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+            assertThat(far.calls()).isEqualTo(2);
+        }
     }
 
     @Test
