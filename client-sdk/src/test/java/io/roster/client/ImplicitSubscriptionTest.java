@@ -36,11 +36,14 @@ final class ImplicitSubscriptionTest {
                 .setAcceptsImplicitSubscriptions(acceptsImplicit)
                 .build();
         fake.list("orders", 1, A);
-        fake.answers = message -> message.hasQuery()
-                ? FakeServer.ok()
+        fake.answers = message -> switch (message.getBodyCase()) {
+            case QUERY ->
+                FakeServer.ok()
                         .setSnapshot(
-                                fake.snapshotOf(message.getQuery().getService().getName(), View.ALL))
-                : Reply.newBuilder().setCode(message.hasSubscribe() ? subscriptionCode : Reply.Code.CODE_OK);
+                                fake.snapshotOf(message.getQuery().getService().getName(), View.ALL));
+            case SUBSCRIBE -> Reply.newBuilder().setCode(subscriptionCode);
+            default -> FakeServer.ok();
+        };
         return fake;
     }
 
