@@ -91,7 +91,7 @@ final class SettingsPage {
                 row("elements of a gRPC message", constant("transport.grpc.ElementLimit", "MAX_ELEMENTS")),
                 row(
                         "different views (clusters, only healthy ones) of one service",
-                        constant("push.Outbox", "MAX_VIEWS") + " in one stream, "
+                        constant("push.SubscriptionLimits", "MAX_VIEWS") + " in one stream, "
                                 + constant("push.ServiceFeed", "MAX_VIEWS") + " on one event loop"),
                 row(
                         "patterns that Nacos 3.x clients watch",
