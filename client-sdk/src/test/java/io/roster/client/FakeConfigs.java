@@ -16,7 +16,7 @@ final class FakeConfigs extends ConfigGrpc.ConfigImplBase {
     final Deque<StreamObserver<Configuration>> reads = new ArrayDeque<>();
     final Deque<StreamObserver<ConfigEvent>> watches = new ArrayDeque<>();
 
-    /** False for a content that is too large for an event. */
+    /** If false, events omit the content, as they do for a large configuration. */
     boolean sendsContent = true;
 
     @Override

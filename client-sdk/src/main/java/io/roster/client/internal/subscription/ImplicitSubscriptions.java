@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subscriptions that the client makes on its own, so that it can choose instances from memory. They only save
- * lookups, so each one ends in any doubt, and a later lookup starts it again. Loop only, except for {@link #list}.
+ * lookups, so a rejected one is not retried; a later lookup starts it again. Loop only, except for {@link #list}.
  */
 public final class ImplicitSubscriptions {
 

@@ -366,8 +366,8 @@ public final class Subscriptions {
             if (session != null && subscription != null) {
                 subscription.onSubscribed(session);
             } else if (session != null) {
-                // The call has timed out or was withdrawn before this reply. The server has one subscription
-                // for each key, so an implicit one of the meantime ends too.
+                // The call timed out or was cancelled before this reply. The server keeps one subscription per
+                // key, so unsubscribing also ends an implicit subscription that has started since.
                 implicit.end(key);
                 session.send(ProtoMapper.unsubscribe(key), ignored -> {});
             }
