@@ -212,6 +212,16 @@ class FullRunTest {
     }
 
     @Test
+    void aRunBeforeAReleaseNamesTheSuitesThatItLeavesToTheNight() throws Exception {
+        write(".ci/suites", "a 1 cds - first\nfleet 1 cds - second\n");
+        write(".ci/paths", "");
+
+        assertThat(stepsOf(".ci/run --pre-release --skip-nacos")).isEqualTo("build quick gate gate a");
+        assertThat(shell(".ci/run --pre-release --skip-nacos").succeeded()).contains("fleet did not run");
+        assertThat(stepsOf(".ci/run --pre-release fleet")).isEqualTo("build fleet");
+    }
+
+    @Test
     void anUnwritableCacheFailsNoSuite() throws Exception {
         assertThat(shell("XDG_CACHE_HOME=/dev/null .ci/run b").succeeded()).contains("is not kept");
     }
