@@ -44,7 +44,9 @@ final class BoundBean {
     private volatile Set<ConfigurationPropertyName> leftovers = Set.of();
     private volatile @Nullable Thread checking;
     private volatile boolean isInUse;
+    private volatile boolean isInitialized;
     private volatile boolean wasRebound;
+    private volatile boolean isWithoutLifecycle;
     private volatile boolean hasRefused;
     private volatile boolean isCopyValid;
 
@@ -84,6 +86,24 @@ final class BoundBean {
             binding.run();
         } finally {
             checking = null;
+        }
+    }
+
+    /** Lets a binding set the values without running an init or destroy method, not even on a copy. */
+    void withoutLifecycle(Runnable binding) {
+        isWithoutLifecycle = true;
+        try {
+            binding.run();
+            onInitialized();
+        } finally {
+            isWithoutLifecycle = false;
+        }
+    }
+
+    /** Notes that the bean keeps the values of a later version, even if the next ones are those of the start. */
+    void keepValues() {
+        if (wasRebound) {
+            leftovers = Set.copyOf(properties.keySet());
         }
     }
 
@@ -170,6 +190,10 @@ final class BoundBean {
         }));
         updateFirstContainers();
         forEachContainer(BoundProperty::noteOwnEntries);
+        if (isInitialized && !hasRefused) {
+            wasRebound = true;
+        }
+        isInitialized = true;
     }
 
     /** Ends a binding: the properties that it has not bound get the values that they have without a key. */
@@ -177,7 +201,11 @@ final class BoundBean {
         if (isInUse) {
             Set<ConfigurationPropertyName> removed = new HashSet<>(properties.keySet());
             removed.removeAll(bound);
-            computed = initDefaults.compute(bound, removed, copy -> setAgain(copy, bound));
+            // They stay if the init method fails on the copy.
+            leftovers = Set.copyOf(removed);
+            if (!isWithoutLifecycle) {
+                computed = initDefaults.compute(bound, removed, copy -> setAgain(copy, bound));
+            }
             if (!removed.isEmpty()) {
                 keepingValues(bound, () -> resetAll(removed));
             }
@@ -186,7 +214,6 @@ final class BoundBean {
             updateFirstContainers();
             removed.retainAll(properties.keySet());
             leftovers = removed;
-            wasRebound = true;
         }
         hasRefused = false;
         isInUse = true;
@@ -201,9 +228,8 @@ final class BoundBean {
         boolean isSealed = instance instanceof AutoCloseable
                 && (cause instanceof UnsupportedOperationException || cause instanceof IllegalStateException);
         hasRefused = isInUse && (isSealed || isCopyValid);
-        if (hasRefused && wasRebound) {
-            // It keeps the values of a later version, even if the refused ones are those of the start.
-            leftovers = Set.copyOf(properties.keySet());
+        if (hasRefused) {
+            keepValues();
         }
         return hasRefused;
     }

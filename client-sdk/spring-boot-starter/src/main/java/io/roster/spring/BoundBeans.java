@@ -5,9 +5,12 @@ package io.roster.spring;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,6 +27,12 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
     private final ConfigurableApplicationContext context;
     private final Map<Object, BoundBean> beans = Collections.synchronizedMap(new IdentityHashMap<>());
 
+    /** The singletons as they were bound, before any library could wrap them. */
+    private final Map<String, ConfigurationPropertiesBean> originals = new ConcurrentHashMap<>();
+
+    /** The names of the beans that could not be rebound with their former values either. */
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
+
     BoundBeans(ConfigurableApplicationContext context) {
         this.context = context;
     }
@@ -31,6 +40,34 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
     @Nullable
     BoundBean of(@Nullable Object instance) {
         return beans.get(instance);
+    }
+
+    /** The properties singletons that exist. It creates no lazy ones. */
+    List<ConfigurationPropertiesBean> all() {
+        return Stream.of(context.getBeanFactory().getBeanDefinitionNames())
+                .flatMap(name -> Stream.ofNullable(describe(context, name)))
+                .toList();
+    }
+
+    /** Null unless the bean is a properties singleton. The owner is the context or one of its parents. */
+    @Nullable
+    ConfigurationPropertiesBean describe(ConfigurableApplicationContext owner, String name) {
+        Object singleton = owner.getBeanFactory().getSingleton(name);
+        if (singleton == null) {
+            return null;
+        }
+        ConfigurationPropertiesBean original = owner.equals(context) ? originals.get(name) : null;
+        return original == null ? PropertiesBeans.describe(owner, PropertiesBeans.target(singleton), name) : original;
+    }
+
+    /** No later refresh rebinds this bean. */
+    void skip(ConfigurationPropertiesBean bean) {
+        skipped.add(bean.getName());
+        Optional.ofNullable(of(bean.getInstance())).ifPresent(BoundBean::keepValues);
+    }
+
+    boolean isSkipped(ConfigurationPropertiesBean bean) {
+        return skipped.contains(bean.getName());
     }
 
     Set<ConfigurationPropertyName> leftovers() {
@@ -56,7 +93,10 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
                 && !factory.containsSingleton(name)
                 && factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
                 && definition.isSingleton()) {
-            ConfigurationPropertiesBean bean = ConfigurationPropertiesBean.get(context, instance, name);
+            ConfigurationPropertiesBean bean = PropertiesBeans.describe(context, instance, name);
+            if (bean != null) {
+                originals.put(name, bean);
+            }
             if (bean != null && !PropertiesBeans.isValueObject(bean)) {
                 beans.put(instance, new BoundBean(bean, new InitDefaults(bean, definition, factory)));
             }

@@ -2,33 +2,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.PropertySource;
 
 /**
  * Spring Cloud's refresh, whole or not at all. The new values are checked before a bean gets them. If the refresh fails
- * all the same, a second one brings the former values back. One thread at a time, which holds {@link #lock}.
+ * all the same, a second one brings the former values back. What fails in that one too is no verdict on the new values,
+ * so they are applied without it. One thread at a time, which holds {@link #lock}.
  */
 final class CheckedRefresh implements Refresher {
+
+    private static final Logger log = LoggerFactory.getLogger(CheckedRefresh.class);
+    private static final Rebinder.Refresh OF_OTHERS = new Rebinder.Refresh() {};
+
     private final ConfigurableApplicationContext context;
     private final BoundBeans bound;
 
     /** The refresh that this class has started, on its thread. */
     @SuppressWarnings("ThreadLocalUsage") // Each application has its own.
-    private final ThreadLocal<Attempt> attempt = new ThreadLocal<>();
+    private final ThreadLocal<RefreshAttempt> attempt = new ThreadLocal<>();
 
+    /** The keys that have changed in a refresh which could not end, whatever the values. */
+    private final Set<ConfigurationPropertyName> unconfirmed = new HashSet<>();
+
+    private final Set<List<String>> loggedOrigins = new HashSet<>();
     private @Nullable LogLevels logLevels;
 
     CheckedRefresh(ConfigurableApplicationContext context, BoundBeans bound) {
@@ -42,22 +54,33 @@ final class CheckedRefresh implements Refresher {
     }
 
     @Override
+    public List<ConfigurationPropertiesBean> beans() {
+        return bound.all();
+    }
+
+    @Override
     public boolean rebinds(ConfigurationPropertiesBean bean) {
         ConfigurationPropertiesRebinder rebinder =
                 context.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
         BoundBean state = bound.of(bean.getInstance());
-        return state != null && !state.hasRefused() && rebinder != null && Rebinder.isRefreshable(bean, rebinder);
+        return state != null
+                && !state.hasRefused()
+                && !bound.isSkipped(bean)
+                && !PropertiesBeans.isReplaced(context, bean)
+                && rebinder != null
+                && Rebinder.isRefreshable(bean, rebinder);
     }
 
     @Override
     public Set<ConfigurationPropertyName> leftovers() {
-        return bound.leftovers();
+        Set<ConfigurationPropertyName> all = new HashSet<>(bound.leftovers());
+        all.addAll(unconfirmed);
+        return all;
     }
 
-    /** What others' refreshes have changed is not known, so they concern every bean. Any thread. */
-    boolean concerns(ConfigurationPropertiesBean bean) {
-        Attempt running = attempt.get();
-        return running == null || running.before.differ(running.after, PropertiesBeans.names(bean));
+    /** The refresh on the calling thread, which may be any. */
+    Rebinder.Refresh running() {
+        return Objects.requireNonNullElse(attempt.get(), OF_OTHERS);
     }
 
     @Override
@@ -67,97 +90,81 @@ final class CheckedRefresh implements Refresher {
             imports.startup().reads().stop(context.getEnvironment());
             logLevels = new LogLevels(context, imports.startup().reads().initialLevels());
         }
-        Attempt started = new Attempt(imports, atStart, logLevels);
-        attempt.set(started);
+        LogLevels levels = logLevels;
+        List<PropertySource<?>> next = NextSources.read(context, imports.startup());
+        ImportCheck.run(Startup.environmentOf(next), imports.readAgain());
+        Function<List<PropertySource<?>>, RefreshAttempt> attempts =
+                sources -> new RefreshAttempt(context, bound, imports, atStart, levels, sources);
+
+        List<PropertySource<?>> reloaded = BootstrapSources.reload(context, next);
         try {
-            started.run();
-        } catch (Throwable failure) {
-            try {
-                started.undo();
-            } catch (RuntimeException second) {
-                failure.addSuppressed(second);
+            apply(() -> attempts.apply(reloaded), imports);
+        } catch (RuntimeException failure) {
+            if (!BootstrapSources.differ(next, reloaded)) {
+                throw failure;
             }
-            throw failure;
-        } finally {
-            attempt.remove();
-            bound.onRefreshEnded();
+            apply(() -> attempts.apply(next), imports);
+            log.warn(
+                    "the bootstrap property sources keep their previous values, because the new ones fail: {}",
+                    ConfigImports.withoutMessage(failure));
         }
     }
 
-    private final class Attempt {
-        private final ConfigurableEnvironment environment = context.getEnvironment();
-        private final MutablePropertySources sources = environment.getPropertySources();
-        private final List<PropertySource<?>> formerSources = sources.stream().toList();
-        private final PropertyValues before = new PropertyValues(formerSources);
-        private final ConfigImports imports;
-        private final LogLevels levels;
-        private final List<PropertySource<?>> nextSources;
-        private final BindingChecks checks;
-        private PropertyValues after;
-        private boolean hasReachedBeans;
-
-        Attempt(ConfigImports imports, PropertyValues atStart, LogLevels levels) {
-            this.imports = imports;
-            this.levels = levels;
-            nextSources = NextSources.read(context, imports.startup());
-            ImportCheck.run(Startup.environmentOf(nextSources), imports.readAgain());
-            after = new PropertyValues(nextSources);
-            checks = new BindingChecks(context, () -> Conditions.of(context).differ(atStart, after));
-            PropertiesBeans.of(context).stream()
-                    .filter(bean -> before.differ(after, PropertiesBeans.names(bean)))
-                    .forEach(bean -> checks.addBean(bean, bound.of(bean.getInstance())));
-        }
-
-        void run() {
+    /** It ends, because each further attempt skips one more bean. */
+    private void apply(Supplier<RefreshAttempt> attempts, ConfigImports imports) {
+        boolean hasEnded;
+        do {
+            RefreshAttempt started = attempts.get();
+            attempt.set(started);
             try {
-                refreshTo(nextSources, this::check);
+                hasEnded = tryOnce(started, imports);
             } finally {
-                imports.startup().reads().stop(environment);
+                attempt.remove();
+                bound.onRefreshEnded();
             }
-            createScopedBeans();
-            GatewayRoutes.check(context);
-        }
+        } while (!hasEnded);
+    }
 
-        /** Runs after the environment has changed, and before the beans do. */
-        private void check() {
-            after = new PropertyValues(sources);
-            checks.run();
-            levels.saveDefaults();
-            hasReachedBeans = true;
-            imports.startup().reads().startRefresh(environment);
-        }
-
-        void undo() {
-            if (hasReachedBeans) {
-                refreshTo(formerSources, () -> {});
-            } else {
-                Sources.replace(sources, formerSources);
-                // Setters that write static fields have kept the checked values.
-                checks.run();
-            }
-        }
-
-        private void refreshTo(List<PropertySource<?>> wanted, Runnable beforeBeans) {
-            new ContextRefresher(context, context.getBean(RefreshScope.class), new RefreshProperties()) {
-                @Override
-                protected void updateEnvironment() {
-                    Sources.replace(sources, wanted);
-                    Decryption.run(context);
-                    beforeBeans.run();
+    /** Returns false if a bean has failed that the next attempt will skip. */
+    private boolean tryOnce(RefreshAttempt started, ConfigImports imports) {
+        try {
+            started.run();
+            return true;
+        } catch (Throwable failure) {
+            try {
+                started.undo();
+            } catch (RuntimeException | LinkageError second) {
+                if (started.hasReachedBeans() && origin(second).equals(origin(failure))) {
+                    applyDespite(failure, started, imports);
+                    return true;
                 }
-            }.refresh();
-            levels.apply();
-        }
-
-        /** As at the start. Spring would create them at their next use, and fail only then. */
-        private void createScopedBeans() {
-            ConfigurableListableBeanFactory factory = context.getBeanFactory();
-            for (String name : factory.getBeanDefinitionNames()) {
-                if (BindingChecks.isRefreshScoped(factory, name)
-                        && !factory.getBeanDefinition(name).isLazyInit()) {
-                    factory.getBean(name);
-                }
+                failure.addSuppressed(second);
             }
+            if (started.hasSkippedFailedBean()) {
+                return false;
+            }
+            throw failure;
         }
+    }
+
+    /** For a listener or a bean in the refresh scope that fails with any values. */
+    private void applyDespite(Throwable failure, RefreshAttempt started, ConfigImports imports) {
+        if (loggedOrigins.add(origin(failure))) {
+            log.warn(
+                    "a refresh fails with the previous values too, so the changed keys need a restart: {}, at {}",
+                    imports.reason(failure),
+                    origin(failure));
+        }
+        unconfirmed.addAll(started.applyUnchecked());
+    }
+
+    /** The type of the first cause, and where it was thrown. Its message may have a value or a time. */
+    private static List<String> origin(Throwable failure) {
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+        Stream<String> frames = Stream.of(cause.getStackTrace())
+                .filter(frame -> !frame.getClassName().contains(".reflect."))
+                .limit(3)
+                .map(StackTraceElement::toString);
+        return Stream.concat(Stream.of(cause.getClass().getName()), frames).toList();
     }
 }

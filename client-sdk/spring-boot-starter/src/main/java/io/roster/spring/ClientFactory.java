@@ -38,8 +38,10 @@ record ClientFactory(RosterProperties properties, String application, RosterConn
         RosterClientBuilder client = RosterClient.builder()
                 .servers(details.getServers().toArray(String[]::new))
                 .app(application)
-                .namespace(properties.namespace())
-                .timeout(properties.timeout());
+                .namespace(properties.namespace());
+        if (properties.timeout() != null) {
+            client.timeout(properties.timeout());
+        }
         if (properties.gracePeriod() != null) {
             client.gracePeriod(properties.gracePeriod());
         }

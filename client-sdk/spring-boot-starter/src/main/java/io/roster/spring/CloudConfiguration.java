@@ -14,6 +14,7 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -59,6 +60,11 @@ final class CloudConfiguration {
     @Bean
     static DiscoveryHealth rosterDiscoveryHealth(BeanFactory beans) {
         return new DiscoveryHealth(beans);
+    }
+
+    @Bean
+    BalancerWarnings rosterBalancerWarnings(ConfigurableApplicationContext context) {
+        return new BalancerWarnings(context);
     }
 
     @Bean

@@ -46,10 +46,8 @@ final class ConfigImport
         private final @Nullable ConfigImports imports;
         private final ConfigName name;
         private final boolean isOptional;
-        private final boolean isEnabled;
 
-        private Location(Binder binder, ConfigName name, boolean isOptional, boolean isEnabled) {
-            this.isEnabled = isEnabled;
+        private Location(Binder binder, ConfigName name, boolean isOptional) {
             this.properties = RosterProperties.of(binder);
             this.factory = new ClientFactory(
                     properties, RosterProperties.application(binder), new PropertiesConnectionDetails(binder, null));
@@ -106,20 +104,31 @@ final class ConfigImport
         Optional<Binder> complete = imports == null
                 ? Optional.of(soFar)
                 : imports.startup().preview().complete(soFar, profiles, log);
-        boolean isEnabled = RosterProperties.of(soFar).enabled();
-        return complete.map(binder -> locations(binder, location, profiles, isEnabled))
+        return complete.map(binder -> locations(binder, soFar, location, profiles))
                 .orElse(List.of());
     }
 
-    private static List<Location> locations(
-            Binder binder, ConfigDataLocation location, Profiles profiles, boolean isEnabled) {
+    private List<Location> locations(Binder binder, Binder soFar, ConfigDataLocation location, Profiles profiles) {
+        String path = location.getNonPrefixedValue(PREFIX);
         RosterProperties properties = RosterProperties.of(binder);
-        ConfigName name = name(location.getNonPrefixedValue(PREFIX), properties);
-        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, location.isOptional(), isEnabled)));
-        if (properties.config().importProfiles()) {
-            profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true, isEnabled)));
+        ConfigName name = name(path, properties.namespace(), properties.group());
+        ConfigName early =
+                name(path, properties.namespace(), RosterProperties.of(soFar).group());
+        ConfigImports imports = ImportLifecycle.find(binder);
+        if (properties.enabled() && imports != null && !early.equals(name)) {
+            Location wanted = new Location(binder, name, location.isOptional());
+            name = imports.groups().choose(name, early, wanted.isOptional, wanted.factory, log);
         }
-        if (!isEnabled) {
+        return locations(binder, name, location.isOptional(), profiles);
+    }
+
+    private static List<Location> locations(Binder binder, ConfigName name, boolean isOptional, Profiles profiles) {
+        RosterProperties properties = RosterProperties.of(binder);
+        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, isOptional)));
+        if (properties.config().importProfiles()) {
+            profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
+        }
+        if (!properties.enabled()) {
             return all;
         }
         for (Location each : all) {
@@ -135,7 +144,7 @@ final class ConfigImport
         return all;
     }
 
-    static ConfigName name(String path, RosterProperties properties) {
+    static ConfigName name(String path, String namespace, String defaultGroup) {
         if (path.contains("?")) {
             Matcher group = GROUP_PARAMETER.matcher(path);
             throw new SetupException("spring.config.import: " + PREFIX + path + " (expected: " + PREFIX
@@ -143,9 +152,7 @@ final class ConfigImport
         }
         int slash = path.indexOf('/');
         return new ConfigName(
-                properties.namespace(),
-                slash < 0 ? properties.group() : path.substring(0, slash),
-                path.substring(slash + 1));
+                namespace, slash < 0 ? defaultGroup : path.substring(0, slash), path.substring(slash + 1));
     }
 
     private static ConfigName ofProfile(ConfigName name, String profile) {
@@ -156,7 +163,7 @@ final class ConfigImport
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Location location) {
-        if (!location.isEnabled) {
+        if (!location.properties.enabled()) {
             log.info("skipping " + location + ", because roster.enabled is false");
             if (location.imports != null) {
                 location.imports.skip(location.toString());

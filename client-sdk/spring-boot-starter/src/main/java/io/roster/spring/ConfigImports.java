@@ -4,6 +4,7 @@ package io.roster.spring;
 
 import io.roster.client.ConfigName;
 import io.roster.client.RosterClient;
+import io.roster.client.RosterException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,6 +37,7 @@ final class ConfigImports implements AutoCloseable {
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
     private final Set<String> skipped = new ConcurrentSkipListSet<>();
     private final Startup startup = new Startup();
+    private final ImportGroups groups = new ImportGroups(this);
     private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
@@ -44,6 +46,19 @@ final class ConfigImports implements AutoCloseable {
 
     Startup startup() {
         return startup;
+    }
+
+    ImportGroups groups() {
+        return groups;
+    }
+
+    /** Looks without becoming a listener. False if the configuration cannot be read. */
+    boolean exists(ConfigName name, ClientFactory factory) {
+        try {
+            return client(factory).configs().get(name).isPresent();
+        } catch (RosterException unreadable) {
+            return false;
+        }
     }
 
     /** Returns an import; a new one subscribes in the background. */
@@ -73,11 +88,13 @@ final class ConfigImports implements AutoCloseable {
     }
 
     private void subscribe(ImportedConfig config, ClientFactory factory) {
+        config.subscribe(factory.details().getServers(), () -> client(factory));
+    }
+
+    private synchronized RosterClient client(ClientFactory factory) {
         RosterConnectionDetails details = factory.details();
         Login login = new Login(details.getServers(), details.getUser(), details.getToken(), details.getTokenFile());
-        config.subscribe(
-                login.servers(),
-                () -> clients.computeIfAbsent(login, absent -> factory.forImports(this::renewedBundle)));
+        return clients.computeIfAbsent(login, absent -> factory.forImports(this::renewedBundle));
     }
 
     private @Nullable SslBundle renewedBundle() {

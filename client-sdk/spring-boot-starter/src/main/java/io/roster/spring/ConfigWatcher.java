@@ -194,7 +194,7 @@ final class ConfigWatcher implements AutoCloseable {
     void finish() {
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(factory.properties().timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(factory.properties().timeoutOrDefault().toMillis(), TimeUnit.MILLISECONDS)) {
                 log.warn("the application stops although a refresh is still running");
             }
         } catch (InterruptedException interrupted) {

@@ -93,7 +93,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
             ConfigurableApplicationContext context = started.getApplicationContext();
             // A runner may never return.
             Duration patience =
-                    RosterProperties.of(Binder.get(context.getEnvironment())).timeout();
+                    RosterProperties.of(Binder.get(context.getEnvironment())).timeoutOrDefault();
             CompletableFuture.delayedExecutor(
                             patience.toMillis(),
                             TimeUnit.MILLISECONDS,
@@ -142,7 +142,7 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
         });
     }
 
-    /** Spring reads the imports of {@code application.properties} before the files of the profiles. */
+    /** Code, an import or a file after the bootstrap context may set the switch, which no preview sees. */
     private static void checkSwitch(ConfigImports imports, ConfigurableEnvironment environment) {
         boolean isEnabled =
                 Binder.get(environment).bind("roster.enabled", Boolean.class).orElse(true);
@@ -167,7 +167,15 @@ final class ImportLifecycle implements ApplicationListener<SpringApplicationEven
     /** Before the first bean exists: it may connect to another stage's database, or send it ciphertext. */
     private static void checkImports(ConfigImports imports, ConfigurableEnvironment environment) {
         if (!imports.all().isEmpty()) {
-            ImportCheck.run(environment, imports.all());
+            for (ImportedConfig each : ImportCheck.run(environment, imports.all())) {
+                LoggerFactory.getLogger(ImportLifecycle.class)
+                        .warn(
+                                "{} was imported, although the final roster.group is {}. If that is intended, name the group in the import, as in roster:{}/{}.",
+                                each,
+                                RosterProperties.of(Binder.get(environment)).group(),
+                                each.name().group(),
+                                each.name().dataId());
+            }
             Ciphertext ciphertext = new Ciphertext(
                     environment,
                     RosterProperties.of(Binder.get(environment)).config().ciphertext());

@@ -6,8 +6,12 @@ import io.roster.client.Instance;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 
 /** The healthy instances of a service, in Spring Cloud's form. */
 record Instances(List<ServiceInstance> all) {
@@ -27,6 +31,29 @@ record Instances(List<ServiceInstance> all) {
 
     static String id(String host, int port, String cluster) {
         return host + ':' + port + '@' + cluster;
+    }
+
+    /** An instance of another discovery client may have any metadata, or none. */
+    static double weight(ServiceInstance instance) {
+        Map<String, String> metadata = instance.getMetadata();
+        String value = metadata == null ? null : metadata.get(WEIGHT);
+        try {
+            double weight = value == null ? 1 : Double.parseDouble(value);
+            return weight >= 0 && Double.isFinite(weight) ? weight : 1;
+        } catch (NumberFormatException invalid) {
+            return 1;
+        }
+    }
+
+    static boolean isSameAddress(ServiceInstance one, ServiceInstance other) {
+        return one.getPort() == other.getPort() && Objects.equals(one.getHost(), other.getHost());
+    }
+
+    /** Null unless the request is a retry. */
+    static @Nullable ServiceInstance failedBefore(Request<?> request) {
+        return request.getContext() instanceof RetryableRequestContext retry
+                ? retry.getPreviousServiceInstance()
+                : null;
     }
 
     private static ServiceInstance convert(String service, Instance instance) {

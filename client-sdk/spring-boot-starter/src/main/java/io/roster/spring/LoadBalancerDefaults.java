@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -11,6 +14,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientConfiguration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -37,8 +41,33 @@ final class LoadBalancerDefaults {
         // Other clients may send a request for each lookup.
         LoadBalancerCacheManager cache =
                 context.getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable();
+        // The load balancer is looked up at the first call, because it may depend on this bean.
+        Supplier<Optional<RepeatedInstances>> repetition = SingletonSupplier.of(() -> Optional.ofNullable(
+                        context.getBeanProvider(ReactorLoadBalancer.class).getIfUnique())
+                .filter(RepeatedInstances::areNeededBy)
+                .map(balancer -> new RepeatedInstances()))::obtain;
         return new PushedInstances(
-                lists, service, cache == null ? others : new CachingServiceInstanceListSupplier(others, cache));
+                lists,
+                service,
+                cache == null ? others : new CachingServiceInstanceListSupplier(others, cache),
+                repetition);
+    }
+
+    /** It finds the cache in a chain that the application has built, too. */
+    @Bean
+    SmartInitializingSingleton rosterCacheCheck(ApplicationContext context) {
+        return () -> {
+            ServiceInstanceListSupplier link =
+                    context.getBeanProvider(ServiceInstanceListSupplier.class).getIfUnique();
+            while (link instanceof DelegatingServiceInstanceListSupplier outer
+                    && !(link instanceof CachingServiceInstanceListSupplier)) {
+                link = outer.getDelegate();
+            }
+            if (link instanceof CachingServiceInstanceListSupplier) {
+                String cause = "the supplier of " + link.getServiceId() + " uses";
+                context.getBeanProvider(BalancerWarnings.class).ifAvailable(warnings -> warnings.onCache(cause));
+            }
+        };
     }
 
     @Bean

@@ -6,16 +6,20 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.util.ClassUtils;
@@ -24,14 +28,30 @@ import org.springframework.util.ClassUtils;
 final class PropertiesBeans {
     private PropertiesBeans() {}
 
-    /** The singletons that exist, without their proxies. It creates no lazy ones. */
-    static List<ConfigurationPropertiesBean> of(ConfigurableApplicationContext context) {
-        ConfigurableListableBeanFactory factory = context.getBeanFactory();
-        return Stream.of(factory.getBeanDefinitionNames())
-                .flatMap(name -> Stream.ofNullable(factory.getSingleton(name))
-                        .map(bean -> ConfigurationPropertiesBean.get(context, target(bean), name)))
-                .filter(Objects::nonNull)
-                .toList();
+    /** Null if the object is no properties bean, or if it lacks the type that its definition declares. */
+    static @Nullable ConfigurationPropertiesBean describe(ApplicationContext owner, Object instance, String name) {
+        try {
+            return ConfigurationPropertiesBean.get(owner, instance, name);
+        } catch (IllegalArgumentException wrapped) {
+            return null;
+        }
+    }
+
+    /**
+     * Whether other beans get another object than the one that was bound: a wrapper, a decorator, the product of a
+     * factory bean, or a proxy that hides its target. Nobody knows which values that object has copied.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isReplaced(ConfigurableApplicationContext owner, ConfigurationPropertiesBean bean) {
+        Object exposed = owner.getBeanFactory().getSingleton(bean.getName());
+        return exposed == null || exposed instanceof FactoryBean || target(exposed) != bean.getInstance();
+    }
+
+    /** Whether destroying the bean for a refresh runs a method of it. Spring calls {@code close} only at the end. */
+    static boolean hasDestroyMethod(ConfigurableListableBeanFactory factory, ConfigurationPropertiesBean bean) {
+        return bean.getInstance() instanceof DisposableBean
+                || (factory.getMergedBeanDefinition(bean.getName()) instanceof RootBeanDefinition definition
+                        && !definition.getExternallyManagedDestroyMethods().isEmpty());
     }
 
     static Object target(Object bean) {

@@ -3,11 +3,16 @@
 package io.roster.spring;
 
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jmx.export.annotation.ManagedOperation;
 
 /**
@@ -15,16 +20,42 @@ import org.springframework.jmx.export.annotation.ManagedOperation;
  * first resets each bean, which erases the values that code has set. Thread: any.
  */
 final class Rebinder extends ConfigurationPropertiesRebinder {
+
+    private static final Logger log = LoggerFactory.getLogger(Rebinder.class);
+
+    /** What the running refresh wants. The defaults are those of a refresh that others have started. */
+    interface Refresh {
+
+        /** What others' refreshes have changed is not known, so they concern every bean. */
+        default boolean concerns(ConfigurationPropertiesBean bean) {
+            return true;
+        }
+
+        /** Whether only the setters of the bean are called, and not its destroy and init methods. */
+        default boolean keepsRunning(ConfigurationPropertiesBean bean) {
+            return false;
+        }
+
+        /** Runs the rebinding of one bean, and decides what its failure means. */
+        default void rebind(ConfigurationPropertiesBean bean, Runnable rebinding) {
+            rebinding.run();
+        }
+    }
+
     private final ApplicationContext context;
-    private final Predicate<ConfigurationPropertiesBean> isConcerned;
+    private final BoundBeans bound;
+    private final Supplier<Refresh> running;
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     Rebinder(
             ConfigurationPropertiesBeans beans,
             ApplicationContext context,
-            Predicate<ConfigurationPropertiesBean> isConcerned) {
+            BoundBeans bound,
+            Supplier<Refresh> running) {
         super(beans);
         this.context = context;
-        this.isConcerned = isConcerned;
+        this.bound = bound;
+        this.running = running;
     }
 
     static boolean isRefreshable(ConfigurationPropertiesBean bean, ConfigurationPropertiesRebinder rebinder) {
@@ -36,27 +67,49 @@ final class Rebinder extends ConfigurationPropertiesRebinder {
     @Override
     @ManagedOperation
     public boolean rebind(String name) {
-        ApplicationContext owner = context;
-        while (owner != null && !owner.containsLocalBean(name)) {
-            owner = owner.getParent();
+        ApplicationContext found = context;
+        while (found != null && !found.containsLocalBean(name)) {
+            found = found.getParent();
         }
-        if (owner == null || !getBeanNames().contains(name)) {
+        if (!(found instanceof ConfigurableApplicationContext owner)
+                || !getBeanNames().contains(name)) {
             return false;
         }
-        Object target = PropertiesBeans.target(owner.getBean(name));
-        ConfigurationPropertiesBean bean = ConfigurationPropertiesBean.get(owner, target, name);
-        if (bean == null || !isRefreshable(bean, this) || !isConcerned.test(bean)) {
+        Refresh refresh = running.get();
+        ConfigurationPropertiesBean bean = bound.describe(owner, name);
+        if (bean == null || bound.isSkipped(bean) || !refresh.concerns(bean)) {
+            return false;
+        }
+        if (PropertiesBeans.isReplaced(owner, bean)) {
+            if (logged.add(name)) {
+                log.warn(
+                        "the bean {} is not refreshed, because another object wraps or replaces it; changes of {} need a restart",
+                        name,
+                        PropertiesBeans.prefix(bean));
+            }
+            return false;
+        }
+        if (!isRefreshable(bean, this)) {
             return false;
         }
         try {
-            synchronized (this) {
-                owner.getAutowireCapableBeanFactory().destroyBean(target);
-                owner.getAutowireCapableBeanFactory().initializeBean(target, name);
-            }
+            refresh.rebind(bean, () -> bindInPlace(owner, bean, refresh));
             return true;
         } catch (RuntimeException failure) {
             getErrors().put(name, failure);
             throw failure;
+        }
+    }
+
+    private synchronized void bindInPlace(ApplicationContext owner, ConfigurationPropertiesBean bean, Refresh refresh) {
+        Object instance = bean.getInstance();
+        BoundBean state = bound.of(instance);
+        if (state != null && refresh.keepsRunning(bean)) {
+            state.withoutLifecycle(() -> owner.getBean(ConfigurationPropertiesBindingPostProcessor.class)
+                    .postProcessBeforeInitialization(instance, bean.getName()));
+        } else {
+            owner.getAutowireCapableBeanFactory().destroyBean(instance);
+            owner.getAutowireCapableBeanFactory().initializeBean(instance, bean.getName());
         }
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -21,9 +22,12 @@ interface Refresher {
      */
     void run(ConfigImports imports, PropertyValues atStart);
 
+    /** The properties singletons, as they were bound. */
+    List<ConfigurationPropertiesBean> beans();
+
     /** Whether a refresh gives this singleton the new values. */
     boolean rebinds(ConfigurationPropertiesBean bean);
 
-    /** The keys for which a bean has an earlier version's value, because it could not be given the new one. */
+    /** The keys for which a bean may have an earlier version's value, because it could not be given the new one. */
     Set<ConfigurationPropertyName> leftovers();
 }

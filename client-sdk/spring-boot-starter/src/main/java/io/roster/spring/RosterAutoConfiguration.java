@@ -139,8 +139,11 @@ public final class RosterAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
         ConfigurationPropertiesRebinder configurationPropertiesRebinder(
-                ConfigurationPropertiesBeans beans, ApplicationContext context, CheckedRefresh refresh) {
-            return new Rebinder(beans, context, refresh::concerns);
+                ConfigurationPropertiesBeans beans,
+                ApplicationContext context,
+                BoundBeans bound,
+                CheckedRefresh refresh) {
+            return new Rebinder(beans, context, bound, refresh::running);
         }
     }
 

@@ -23,13 +23,14 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
  * @param enabled whether the starter does anything; if not, it also skips the imports
  * @param server the addresses of the servers
  * @param group that of this application's service, of those that it calls, and of its configurations
+ * @param timeout null for the SDK's default, against which the client's own start does not count
  */
 record RosterProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> server,
         @DefaultValue("public") String namespace,
         @DefaultValue(ServiceName.DEFAULT_GROUP) String group,
-        @DefaultValue("5s") Duration timeout,
+        @Nullable Duration timeout,
         @Nullable Duration gracePeriod,
         @Nullable String user,
         @DefaultValue("") String password,
@@ -125,6 +126,11 @@ record RosterProperties(
                 return isEmpty ? null : target;
             }
         });
+    }
+
+    /** For the starter's own waits. */
+    Duration timeoutOrDefault() {
+        return timeout == null ? Duration.ofSeconds(5) : timeout;
     }
 
     static String application(Binder binder) {

@@ -122,8 +122,8 @@ final class ServiceLists {
             attempt = first;
             var unused = client.subscribeAsync(service, View.ALL, this)
                     // The list may follow the response, which may itself take the whole timeout.
-                    .thenCompose(
-                            subscribed -> first.orTimeout(properties.timeout().toMillis(), TimeUnit.MILLISECONDS))
+                    .thenCompose(subscribed ->
+                            first.orTimeout(properties.timeoutOrDefault().toMillis(), TimeUnit.MILLISECONDS))
                     .whenComplete((list, failure) -> {
                         if (failure != null) {
                             onFailure(failure);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,12 +10,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.ScannedGenericBeanDefinition;
 
 /** Finds the properties that an application has read once, and that no refresh reads again. Not thread-safe. */
 final class StartupUses {
@@ -77,14 +74,13 @@ final class StartupUses {
         texts.forEach(text -> read.removeAll(atStart.text(text).origins()));
         doubtful.addAll(read);
         doubtful.addAll(CopiedValues.of(factory));
-        List<String> packages = ownPackages(factory, startup);
-        for (ConfigurationPropertiesBean bean : PropertiesBeans.of(context)) {
+        fixed.addAll(refresher.leftovers());
+        LibraryBeans libraries = new LibraryBeans(factory, startup);
+        for (ConfigurationPropertiesBean bean : refresher.beans()) {
             if (!refresher.rebinds(bean)) {
                 fixed.addAll(PropertiesBeans.names(bean));
             }
-            String home = PropertiesBeans.type(bean).getPackageName() + ".";
-            if (packages.stream().noneMatch(own -> home.startsWith(own + "."))
-                    && !(factory.getBeanDefinition(bean.getName()) instanceof ScannedGenericBeanDefinition)) {
+            if (libraries.includes(bean)) {
                 doubtful.addAll(PropertiesBeans.names(bean));
             }
         }
@@ -104,18 +100,7 @@ final class StartupUses {
         return texts;
     }
 
-    private static List<String> ownPackages(ConfigurableListableBeanFactory factory, Startup startup) {
-        List<String> packages = new ArrayList<>(
-                AutoConfigurationPackages.has(factory) ? AutoConfigurationPackages.get(factory) : List.of());
-        for (Object source : startup.passes().get(0).application().getAllSources()) {
-            if (source instanceof Class<?> type && !type.getName().startsWith("org.springframework.")) {
-                packages.add(type.getPackageName());
-            }
-        }
-        return packages;
-    }
-
-    private static Set<ConfigurationPropertyName> names(List<String> keys) {
+    static Set<ConfigurationPropertyName> names(List<String> keys) {
         return keys.stream()
                 .map(PropertyValues::name)
                 .filter(name -> !name.isEmpty())

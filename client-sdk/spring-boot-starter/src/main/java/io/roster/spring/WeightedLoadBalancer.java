@@ -6,8 +6,6 @@ import io.roster.client.internal.lookup.Weights;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +17,6 @@ import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
-import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.SelectedInstanceCallback;
@@ -71,14 +68,12 @@ final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
      * instance if it is listed twice, or if its weight has changed since the first attempt, as it does in a slow start.
      */
     private static List<ServiceInstance> forRetry(List<ServiceInstance> instances, Request<?> request) {
-        ServiceInstance failed = request.getContext() instanceof RetryableRequestContext retry
-                ? retry.getPreviousServiceInstance()
-                : null;
+        ServiceInstance failed = Instances.failedBefore(request);
         if (failed == null) {
             return List.of();
         }
         return instances.stream()
-                .filter(each -> each.getPort() != failed.getPort() || !Objects.equals(each.getHost(), failed.getHost()))
+                .filter(each -> !Instances.isSameAddress(each, failed))
                 .toList();
     }
 
@@ -91,8 +86,7 @@ final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
         if (isAlreadyWeighted(instances)) {
             return instances.get(Math.floorMod(turn, instances.size()));
         }
-        double[] weights =
-                instances.stream().mapToDouble(WeightedLoadBalancer::weight).toArray();
+        double[] weights = instances.stream().mapToDouble(Instances::weight).toArray();
         return instances.get(new Weights(weights).indexAt(turn));
     }
 
@@ -100,17 +94,5 @@ final class WeightedLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     private static boolean isAlreadyWeighted(List<ServiceInstance> instances) {
         Set<ServiceInstance> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         return !instances.stream().allMatch(seen::add);
-    }
-
-    /** An instance of another discovery client may have any metadata, or none. */
-    private static double weight(ServiceInstance instance) {
-        Map<String, String> metadata = instance.getMetadata();
-        String value = metadata == null ? null : metadata.get(Instances.WEIGHT);
-        try {
-            double weight = value == null ? 1 : Double.parseDouble(value);
-            return weight >= 0 && Double.isFinite(weight) ? weight : 1;
-        } catch (NumberFormatException invalid) {
-            return 1;
-        }
     }
 }

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.imports;
 
+import io.roster.client.RosterClient;
+import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
+import org.springframework.core.env.PropertySource;
+import java.util.Objects;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,6 +121,108 @@ class ImportSourcesTest extends ReportingTests {
             assertThat(limit(context)).isEqualTo(1);
         }
         assertThatThrownBy(ImportSourcesTest::start).hasMessageContaining("self.yaml was imported");
+    }
+
+    @Test
+    void aProfilesGroupThatLosesAnOptionalImportGetsAWarning(CapturedOutput output) throws IOException {
+        pack("application.yml", "spring.config.import: optional:roster:lost.yaml, optional:roster:nowhere.yaml");
+        pack("application-prod.yml", "roster.group: SHOP", "shop.limit: 5");
+        operator.configs().publish("lost.yaml", "shop.banner: new");
+
+        try (var context = start()) {
+            assertThat(context.getEnvironment().getProperty("shop.banner")).isNull();
+        }
+        assertThat(output)
+                .containsPattern("WARN.*SHOP/lost.yaml does not exist, but .*DEFAULT_GROUP/lost.yaml does.*use-final")
+                .doesNotContain("DEFAULT_GROUP/nowhere.yaml");
+    }
+
+    @Test
+    void aProfilesGroupDoesNotFailARequiredImport(CapturedOutput output, @TempDir Path cache) throws IOException {
+        pack("application.yml", "spring.config.import: roster:kept.yaml, roster:both.yaml", "roster.cache.directory: " + cache);
+        pack("application-prod.yml", "roster.group: SHOP");
+        operator.configs().publish("kept.yaml", "shop.limit: 1");
+        operator.configs().publish("both.yaml", "shop.banner: early");
+        operator.configs().publish(ConfigName.of("SHOP", "both.yaml"), "shop.banner: final");
+
+        try (var context = start("--roster.cache.enabled=true")) {
+            publish("kept.yaml", "shop.limit: 2");
+
+            assertThat(limit(context)).isEqualTo(2);
+            assertThat(context.getEnvironment().getProperty("shop.banner")).isEqualTo("final");
+        }
+        assertThat(output.getAll()).containsOnlyOnce("SHOP/kept.yaml does not exist, but");
+
+        operator.configs().delete(ConfigName.of("kept.yaml"));
+        assertThatThrownBy(ImportSourcesTest::start).hasMessageContaining("SHOP/kept.yaml");
+    }
+
+    @Test
+    void anImportMaySetTheGroupForDiscovery(CapturedOutput output) throws IOException {
+        pack("application.yml", "spring.config.import: roster:common.yaml");
+        operator.configs().publish("common.yaml", "{shop.limit: 1, roster.group: SHOP}");
+
+        try (var context = start()) {
+            publish("common.yaml", "{shop.limit: 2, roster.group: SHOP}");
+            assertThat(limit(context)).isEqualTo(2);
+        }
+        assertThat(output.getAll()).containsOnlyOnce("common.yaml was imported, although the final roster.group is SHOP");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProfileTurnsTheStarterOffOrOn(boolean isOn, CapturedOutput output) throws IOException {
+        String name = "switch-" + isOn + ".yaml";
+        pack("application.yml", "spring.config.import: roster:" + name, "roster.enabled: " + !isOn);
+        pack("application-prod.yml", "roster.enabled: " + isOn);
+        operator.configs().publish(name, "shop.limit: 1");
+
+        try (var context = start()) {
+            assertThat(limit(context)).isEqualTo(isOn ? 1 : 0);
+            assertThat(context.getBeansOfType(RosterClient.class)).hasSize(isOn ? 1 : 0);
+        }
+        assertThat(output).doesNotContain("was set only after");
+    }
+
+    /** As Vault's locator does, it supplies what a store has at that moment. */
+    static class Vault implements PropertySourceLocator {
+        static volatile Map<String, Object> secrets;
+
+        @Override
+        public PropertySource<?> locate(Environment environment) {
+            return new MapPropertySource("vault", Objects.requireNonNull(secrets, "the store is down"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application", "bootstrap"})
+    void aPublishReloadsTheBootstrapSources(String file, CapturedOutput output) throws IOException {
+        String name = file + "-vault.yaml";
+        pack(file + ".yml", "spring.config.import: roster:" + name);
+        Files.createDirectory(classPath.resolve("META-INF"));
+        pack("META-INF/spring.factories", "org.springframework.cloud.bootstrap.BootstrapConfiguration=" + Vault.class.getName());
+        operator.configs().publish(name, "shop.limit: 1");
+        Vault.secrets = Map.of("shop.banner", "old");
+
+        try (var context = start(BOOTSTRAP)) {
+            ImportsTest.Shop shop = context.getBean(ImportsTest.Shop.class);
+            Vault.secrets = Map.of("shop.banner", "new", "secret.limit", 2);
+            publish(name, "shop.limit: ${secret.limit}");
+            assertThat(shop).extracting("banner", "limit").containsExactly("new", 2);
+
+            Vault.secrets = Map.of("shop.banner", "unusable", "fixed.size", "ten");
+            publish(name, "shop.limit: 3");
+            assertThat(shop).extracting("banner", "limit").containsExactly("new", 3);
+
+            Vault.secrets = null;
+            publish(name, "shop.limit: 4");
+            assertThat(shop).extracting("banner", "limit").containsExactly("new", 4);
+
+            Vault.secrets = Map.of("shop.banner", "newer");
+            publishRejected(name, "shop.limit: ten");
+            assertThat(shop).extracting("banner", "limit").containsExactly("new", 4);
+        }
+        assertThat(output).contains("because the new ones fail", "$Vault keep their previous values");
     }
 
     @Test

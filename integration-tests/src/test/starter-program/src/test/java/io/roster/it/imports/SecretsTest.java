@@ -211,7 +211,7 @@ class SecretsTest {
         assertThat(output).contains("was imported, because roster.enabled=false was set only after");
     }
 
-    /** The file of the profile turns the starter the other way. */
+    /** The file of the profile turns the starter the other way, and nothing reads it ahead. */
     private static ConfigurableApplicationContext startWithProfile(Path files, boolean isEnabled) throws Exception {
         Files.writeString(
                 files.resolve("application.properties"),
@@ -222,6 +222,7 @@ class SecretsTest {
                         "--roster.server=" + roster.address(),
                         "--roster.token=" + token("shop"),
                         "--spring.profiles.active=prod",
+                        "--roster.config.use-final-environment=false",
                         "--spring.config.location=" + files.toUri());
     }
 
