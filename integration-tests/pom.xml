@@ -262,6 +262,7 @@ SPDX-License-Identifier: Apache-2.0
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>src/test/config-server-program/src/**/*.java</include>
               <include>src/test/refresh-program/src/**/*.java</include>
             </includes>
           </java>

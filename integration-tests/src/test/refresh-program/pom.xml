@@ -22,6 +22,9 @@ the starter of the build.
     <boot.version>4.2.0</boot.version>
     <cloud.version>2026.0.0</cloud.version>
     <web.starter>spring-boot-starter-webmvc</web.starter>
+    <datasource-micrometer.version>2.3.1</datasource-micrometer.version>
+    <chaos-monkey.version>4.0.0</chaos-monkey.version>
+    <restclient.module>spring-boot-restclient</restclient.module>
   </properties>
 
   <dependencyManagement>
@@ -55,6 +58,30 @@ the starter of the build.
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <!-- It wraps the pool. -->
+      <groupId>net.ttddyy.observation</groupId>
+      <artifactId>datasource-micrometer-spring-boot</artifactId>
+      <version>${datasource-micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Its post-processor needs its properties beans before Spring Cloud has begun to collect them. -->
+      <groupId>de.codecentric</groupId>
+      <artifactId>chaos-monkey-spring-boot</artifactId>
+      <version>${chaos-monkey.version}</version>
+      <exclusions>
+        <exclusion>
+          <!-- Spring 7.1 no longer has it. -->
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-instrument</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Chaos Monkey needs its classes. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>${restclient.module}</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
@@ -116,6 +143,9 @@ the starter of the build.
         <boot.version>3.5.16</boot.version>
         <cloud.version>2025.0.0</cloud.version>
         <web.starter>spring-boot-starter-web</web.starter>
+        <datasource-micrometer.version>1.3.1</datasource-micrometer.version>
+        <chaos-monkey.version>3.3.0</chaos-monkey.version>
+        <restclient.module>spring-boot</restclient.module>
       </properties>
     </profile>
     <profile>

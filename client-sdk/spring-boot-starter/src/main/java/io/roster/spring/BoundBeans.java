@@ -42,6 +42,10 @@ final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Configurat
         return beans.get(instance);
     }
 
+    Set<String> names() {
+        return Set.copyOf(originals.keySet());
+    }
+
     /** The properties singletons that exist. It creates no lazy ones. */
     List<ConfigurationPropertiesBean> all() {
         return Stream.of(context.getBeanFactory().getBeanDefinitionNames())

@@ -68,6 +68,7 @@ final class CheckedRefresh implements Refresher {
                 && !bound.isSkipped(bean)
                 && !PropertiesBeans.isReplaced(context, bean)
                 && rebinder != null
+                && rebinder.getBeanNames().contains(bean.getName())
                 && Rebinder.isRefreshable(bean, rebinder);
     }
 

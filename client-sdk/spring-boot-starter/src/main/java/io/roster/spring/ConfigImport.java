@@ -125,7 +125,7 @@ final class ConfigImport
     private static List<Location> locations(Binder binder, ConfigName name, boolean isOptional, Profiles profiles) {
         RosterProperties properties = RosterProperties.of(binder);
         List<Location> all = new ArrayList<>(List.of(new Location(binder, name, isOptional)));
-        if (properties.config().importProfiles()) {
+        if (properties.config().importProfiles() || properties.config().configServerOrder()) {
             profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
         }
         if (!properties.enabled()) {

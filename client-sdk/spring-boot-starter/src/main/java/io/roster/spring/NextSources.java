@@ -67,7 +67,7 @@ final class NextSources {
                     new ContextRefreshedWithApplicationEvent(pass.application(), new String[0], context));
             refresher.refreshEnvironment();
         }
-        Sources.order(environment);
+        ImportOrder.apply(environment);
         return environment.getPropertySources().stream()
                 .filter(source -> !given.contains(source))
                 .collect(Collectors.toCollection(ArrayList::new));

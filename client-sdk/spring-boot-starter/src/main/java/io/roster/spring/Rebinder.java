@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -13,6 +14,7 @@ import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jmx.export.annotation.ManagedAttribute;
 import org.springframework.jmx.export.annotation.ManagedOperation;
 
 /**
@@ -62,6 +64,22 @@ final class Rebinder extends ConfigurationPropertiesRebinder {
         Set<String> never = rebinder.getNeverRefreshable();
         return !never.contains(bean.getName())
                 && !never.contains(PropertiesBeans.type(bean).getName());
+    }
+
+    /** Spring Cloud misses the beans that were created for a post-processor, before its own existed. */
+    @Override
+    @ManagedAttribute
+    public Set<String> getBeanNames() {
+        Set<String> names = new HashSet<>(super.getBeanNames());
+        names.addAll(bound.names());
+        return names;
+    }
+
+    @Override
+    @ManagedOperation
+    public void rebind() {
+        getErrors().clear();
+        getBeanNames().forEach(this::rebind);
     }
 
     @Override

@@ -98,13 +98,15 @@ record RosterProperties(
      * @param overridePackagedFiles whether imports win over all configuration files on the class path
      * @param useFinalEnvironment whether an import must come from where the application's final properties say
      * @param refreshable the keys and prefixes that need no restart, although the starter is in doubt about them
+     * @param configServerOrder whether imports include their variants, and all have the order of Spring Cloud Config
      */
     record Imports(
             @DefaultValue("false") boolean importProfiles,
             @DefaultValue("warn") Ciphertext.Policy ciphertext,
             @DefaultValue("false") boolean overridePackagedFiles,
             @DefaultValue("true") boolean useFinalEnvironment,
-            @DefaultValue List<String> refreshable) {}
+            @DefaultValue List<String> refreshable,
+            @DefaultValue("false") boolean configServerOrder) {}
 
     /** An empty value, as from {@code ${NAMESPACE:}}, counts as absent. The entries of maps and lists may be empty. */
     static RosterProperties of(Binder binder) {

@@ -5,12 +5,11 @@ package io.roster.spring;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
-/** What the names and the order of Spring's property sources say. Stateless; thread: any. */
+/** What the names of Spring's property sources say. Stateless; thread: any. */
 final class Sources {
     private static final Pattern FILE = Pattern.compile("Config resource '[^\\[]*\\[(.*?)]'.*");
 
@@ -24,6 +23,10 @@ final class Sources {
         return source.getName().startsWith(ConfigImport.PREFIX);
     }
 
+    static boolean isPackagedFile(PropertySource<?> source) {
+        return source.getName().startsWith("Config resource 'class path resource");
+    }
+
     /** Spring Cloud puts the plain text of other sources' {@code {cipher}} values there. */
     static boolean isDecrypted(PropertySource<?> source) {
         return source.getName().equals("decrypted");
@@ -33,20 +36,6 @@ final class Sources {
     static String shortName(PropertySource<?> source) {
         Matcher file = FILE.matcher(source.getName());
         return file.matches() ? file.group(1) : source.getName();
-    }
-
-    /** If the application asks for it, moves the imports before its packaged files. They keep their own order. */
-    static void order(ConfigurableEnvironment environment) {
-        if (!RosterProperties.of(Binder.get(environment)).config().overridePackagedFiles()) {
-            return;
-        }
-        MutablePropertySources sources = environment.getPropertySources();
-        List<PropertySource<?>> rest = sources.stream()
-                .dropWhile(source -> !source.getName().startsWith("Config resource 'class path resource"))
-                .toList();
-        rest.stream()
-                .filter(Sources::isImport)
-                .forEach(each -> sources.addBefore(rest.get(0).getName(), each));
     }
 
     /** Changes the sources so that a reader finds the old or the new value of a key at any time. */

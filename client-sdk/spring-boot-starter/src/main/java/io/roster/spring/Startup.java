@@ -94,7 +94,7 @@ final class Startup {
             if (imports == null || imports.all().isEmpty()) {
                 return;
             }
-            Sources.order(environment);
+            ImportOrder.apply(environment);
             if (!Sources.isBootstrap(environment)) {
                 imports.startup().reads.start(environment);
             }

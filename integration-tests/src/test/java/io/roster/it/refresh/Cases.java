@@ -31,6 +31,26 @@ final class Cases {
         assertThat(report.getRestartPropertiesList()).containsExactly(Setting.FEIGN_TIMEOUT);
     }
 
+    static void aWrappedPoolNeedsARestartOnlyForItsOwnKeys(Deployment orders) {
+        String size = "spring.datasource.hikari.maximum-pool-size";
+        orders.restart(FIRST);
+        assertThat(orders.application.observe()).containsEntry("pool is wrapped", "true");
+
+        ConfigListener report = orders.publish(FIRST.with(size, "3").with("logging.level.web", "DEBUG"));
+
+        assertThat(report.getRestartPropertiesList()).containsExactly(size);
+        assertThat(orders.publish(FIRST.with(size, "ten")).getState()).isEqualTo(State.STATE_REJECTED);
+    }
+
+    static void chaosMonkeysSettingsAreApplied(Deployment orders) {
+        orders.restart(FIRST);
+
+        assertThat(report(orders, FIRST.with("chaos.monkey.assaults.level", "7"))
+                        .getState())
+                .isEqualTo(State.STATE_APPLIED);
+        assertThat(orders.application.observe()).containsEntry("chaos level", "7");
+    }
+
     static void aRollbackRemovesLogLevelsAndValues(Deployment orders) {
         long revision = orders.restart(FIRST);
         Content next = FIRST.with("logging.level.org.springframework.web", "DEBUG")

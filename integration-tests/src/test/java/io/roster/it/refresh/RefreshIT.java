@@ -43,6 +43,8 @@ class RefreshIT {
 
     private static final List<Case> CASES = List.of(
             new Case(Variant.PLAIN, "Feign timeout", Cases::aFeignTimeoutNeedsARestart),
+            new Case(Variant.LIBRARIES, "wrapped pool", Cases::aWrappedPoolNeedsARestartOnlyForItsOwnKeys),
+            new Case(Variant.LIBRARIES, "early bean", Cases::chaosMonkeysSettingsAreApplied),
             new Case(Variant.PLAIN, "rollback", Cases::aRollbackRemovesLogLevelsAndValues),
             new Case(Variant.PLAIN, "unused key", Cases::anUnusedKeyLeavesAllBeansAlone),
             new Case(Variant.BOOTSTRAP, "log group", Cases::aLevelReachesTheMembersOfAGroup),

@@ -24,6 +24,12 @@ enum Variant {
             "gateway|webflux|netty|starter-bootstrap",
             "--management.server.port=0",
             "--management.server.address=127.0.0.1"),
+    /** With the libraries that have caused faults in public applications. */
+    LIBRARIES(
+            Setting.SERVICE,
+            "gateway|webflux|netty|starter-bootstrap",
+            "--spring.profiles.include=chaos-monkey",
+            "--roster.config.refreshable=sms,chaos"),
     GATEWAY(Setting.GATEWAY, "actuator|feign|jdbc|Hikari|mvc|servlet|tomcat(?!-embed-el)|starter-bootstrap"),
     MVC_GATEWAY(Setting.MVC_GATEWAY, "actuator|feign|jdbc|Hikari|gateway-server-\\d|webflux|netty|starter-bootstrap"),
     /** With spring-cloud-starter-bootstrap, and the import in application.yml. */
@@ -32,7 +38,10 @@ enum Variant {
     BOOTSTRAP_FILE(Setting.SERVICE, "actuator|gateway|webflux|netty", "--application-import=");
 
     /** These would only slow each start down. */
-    private static final String UNUSED_JARS = "bcprov|websocket|micrometer-(core|jakarta|metrics)|boot-micrometer";
+    private static final String UNUSED_JARS = "bcprov|websocket";
+
+    private static final String LIBRARY_JARS =
+            "datasource|chaos-monkey|aspect|restclient|boot-http-client|micrometer-(core|jakarta|metrics|tracing)|boot-micrometer";
 
     @SuppressWarnings("ImmutableEnumChecker")
     final List<Setting> settings;
@@ -61,6 +70,8 @@ enum Variant {
         entries.add(jar("shaded", "client-shaded"));
         try (Stream<Path> jars = Files.list(program.resolve("libs"))) {
             jars.filter(jar -> !jar.getFileName().toString().matches(otherJars))
+                    .filter(jar ->
+                            this == LIBRARIES || !jar.getFileName().toString().matches(".*(" + LIBRARY_JARS + ").*"))
                     .sorted()
                     .forEach(entries::add);
         } catch (IOException failure) {

@@ -32,9 +32,6 @@ class SdkStartIT {
     private static final String CLASSES =
             Path.of("target/test-classes").toAbsolutePath().toString();
 
-    /** As the kernel does for a container with an eighth of two cores. It ends with the process. */
-    private static final String THROTTLE = "while kill -STOP $0; do sleep 0.0875; kill -CONT $0; sleep 0.0125; done";
-
     @TempDir
     private Path folder;
 
@@ -73,8 +70,7 @@ class SdkStartIT {
                         options,
                         "127.0.0.1:" + server.grpcPort(),
                         tls.certificate().toString());
-                ExternalProgram throttle =
-                        ExternalProgram.start(List.of("sh", "-c", THROTTLE, Long.toString(program.pid())))) {
+                ExternalProgram throttle = program.throttle()) {
             program.writeLine("");
 
             assertThat(program.awaitEnd(Timeouts.PROCESS)).as("%s", program).isTrue();

@@ -10,6 +10,7 @@ import feign.Response;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
@@ -40,11 +41,12 @@ class ServiceProbes {
     }
 
     @Bean
-    Probe pool(HikariDataSource pool) {
+    Probe pool(DataSource source) {
         return behavior -> {
+            HikariDataSource pool = source.unwrap(HikariDataSource.class);
             List<Connection> taken = new ArrayList<>();
             do {
-                taken.add(pool.getConnection());
+                taken.add(source.getConnection());
             } while (taken.size() < pool.getMaximumPoolSize());
             behavior.put("connections", pool.getHikariPoolMXBean().getTotalConnections());
             for (Connection connection : taken) {

@@ -287,6 +287,23 @@ class ImportSourcesTest extends ReportingTests {
     }
 
     @Test
+    void configServersOrderHoldsForDocumentsAndVariantsThatComeLater() throws IOException {
+        pack("application.yml", "spring.config.import: roster:shared.yaml, roster:own.yaml", "roster.config.config-server-order: true");
+        pack("application-prod.yml", "{c: jar, d: jar}");
+        operator.configs().publish("shared.yaml", "a: shared");
+        operator.configs().publish("own.yaml", "{a: own, b: own, c: own, d: own}");
+
+        try (var context = start()) {
+            publish("shared.yaml", "a: shared\n---\n{spring.config.activate.on-profile: prod, b: document, c: document}");
+            publish("shared-prod.yaml", "d: variant");
+            assertThat(context.getEnvironment().resolvePlaceholders("${a} ${b} ${c} ${d}")).isEqualTo("own document jar variant");
+
+            publish("shared.yaml", "a: shared\n---\nb: shared");
+            assertThat(context.getEnvironment().getProperty("b")).isEqualTo("own");
+        }
+    }
+
+    @Test
     void withABootstrapContextTheImportsOfAllFilesAreRefreshed() throws IOException {
         pack("bootstrap.yml", "spring.config.import: roster:one.yaml");
         pack("bootstrap-prod.yml", "spring.config.import: roster:two.yaml");

@@ -216,6 +216,13 @@ class UnrefreshableBeansTest extends ReportingTests {
         }
     }
 
+    static class NeededEarly extends DeclaredAsClass {
+        @Bean
+        static BeanPostProcessor watcher(Pool db) {
+            return new BeanPostProcessor() {};
+        }
+    }
+
     static class Scheduling {
         @Bean
         @ConfigurationProperties("jobs")
@@ -314,6 +321,14 @@ class UnrefreshableBeansTest extends ReportingTests {
                 start(wrapping(DeclaredAsClass.class, pool -> new ProxyFactory(pool).getProxy()), "advised.yaml")) {
             publish("advised.yaml", "db.size: 2");
             assertThat(context.getBean("db", Sized.class).size()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aBeanThatAPostProcessorNeedsIsRefreshed() {
+        try (var context = start(NeededEarly.class, "early.yaml")) {
+            publish("early.yaml", "db.size: 2");
+            assertThat(context.getBean(Pool.class).size()).isEqualTo(2);
         }
     }
 
