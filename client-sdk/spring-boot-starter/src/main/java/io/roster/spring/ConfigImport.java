@@ -192,7 +192,10 @@ final class ConfigImport
             log.warn("continuing without the optional " + location + ", which cannot be read: " + failure.getMessage());
             return new ConfigData(List.of());
         }
-        imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
+        // A rejection was logged when it happened, and this read may be that of the next version.
+        if (imported.status().rejection().isEmpty()) {
+            imported.problem().ifPresent(problem -> log.warn(location + ": " + problem));
+        }
         if (config.isEmpty() && !location.isOptional && !imported.existedAtStart()) {
             throw new ConfigDataResourceNotFoundException(
                     location,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.imports;
 
+import org.slf4j.LoggerFactory;
 import io.roster.client.RosterClient;
 import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
 import org.springframework.core.env.PropertySource;
@@ -223,6 +224,18 @@ class ImportSourcesTest extends ReportingTests {
             assertThat(shop).extracting("banner", "limit").containsExactly("new", 4);
         }
         assertThat(output).contains("because the new ones fail", "$Vault keep their previous values");
+    }
+
+    @Test
+    void aRootLevelOfDebugLogsNoFrames(CapturedOutput output) {
+        operator.configs().publish("frames.yaml", "logging.level.root: debug");
+        try (var context = start("--spring.config.import=roster:frames.yaml")) {
+            assertThat(LoggerFactory.getLogger("any").isDebugEnabled()).isTrue();
+            publish("frames.yaml", "{logging.level.root: debug, shop.limit: 2}");
+            assertThat(limit(context)).isEqualTo(2);
+            publish("frames.yaml", "logging.level.root: info");
+        }
+        assertThat(output).doesNotContain("OUTBOUND DATA", "OUTBOUND HEADERS");
     }
 
     @Test
