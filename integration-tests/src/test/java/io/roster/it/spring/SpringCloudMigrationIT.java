@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ class SpringCloudMigrationIT {
     private static final Document PAGE = Document.read(Document.MANUAL.resolve("migrating-from-spring-cloud.md"));
     private static final String PROGRAM = "config-server-program";
     private static final String SERVER_JARS = "config-server|jgit|sshd";
+    private static final String DEFAULT_FILE = "git-application-default";
     private static final List<String> PROFILES = List.of("default", "prod", "eu,prod", "prod,eu");
 
     /** A name is "jar" or "git", then the file, and then "only" with the profile of a later document in that file. */
@@ -52,7 +54,7 @@ class SpringCloudMigrationIT {
             "git-orders-only-prod",
             "git-orders-prod",
             "git-orders-eu",
-            "git-application-default");
+            DEFAULT_FILE);
 
     @TempDir
     private Path folder;
@@ -160,6 +162,11 @@ class SpringCloudMigrationIT {
                 .succeeded();
         Map<String, String> expected = new TreeMap<>(winnersWithConfigServer(repository));
         assertThat(expected).containsEntry("prod git-application-prod+git-orders", "git-application-prod");
+        assertThat(expected)
+                .as("the difference that the page names")
+                .containsEntry("prod git-application-default+git-orders", DEFAULT_FILE);
+        Predicate<String> differs = pair -> pair.contains(DEFAULT_FILE) && !pair.startsWith("default ");
+        expected.keySet().removeIf(differs);
 
         Path moved = write(
                 "after",
@@ -181,7 +188,10 @@ class SpringCloudMigrationIT {
                     .succeeded();
             List<String> options = List.of("-Droster.server=" + address, "-Droster.timeout=1m");
 
-            assertThat(new TreeMap<>(winners(classPath, options, PROFILES))).containsExactlyEntriesOf(expected);
+            Map<String, String> found = new TreeMap<>(winners(classPath, options, PROFILES));
+            assertThat(found).containsEntry("prod git-application-default+git-orders", "git-orders");
+            found.keySet().removeIf(differs);
+            assertThat(found.entrySet()).hasSameElementsAs(expected.entrySet());
             assertThat(winners(classPath, options, List.of("test")).values()).containsOnly("jar-application");
         }
     }
