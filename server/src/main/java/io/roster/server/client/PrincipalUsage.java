@@ -4,6 +4,7 @@ package io.roster.server.client;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /** What the clients of one principal (a user, token or certificate) use together, and their quota. Thread: any. */
 public final class PrincipalUsage {
@@ -22,7 +23,11 @@ public final class PrincipalUsage {
     /** The time at which the counted requests are within the quota again; see {@link #requestDelayNanos}. */
     private final AtomicLong requestsUntil = new AtomicLong(Long.MIN_VALUE);
 
-    PrincipalUsage(String principal, PrincipalQuota quota) {
+    /** The registrations of all principals with a quota. */
+    private final LongAdder bytesOfAll;
+
+    PrincipalUsage(String principal, PrincipalQuota quota, LongAdder bytesOfAll) {
+        this.bytesOfAll = bytesOfAll;
         this.principal = principal;
         this.quota = quota;
     }
@@ -46,6 +51,11 @@ public final class PrincipalUsage {
 
     public long registrationBytes() {
         return registrationBytes.get();
+    }
+
+    /** The memory of the registrations of all other principals. */
+    public long registrationBytesOfOthers() {
+        return Math.max(0, bytesOfAll.sum() - registrationBytes());
     }
 
     public long subscriptions() {
@@ -87,6 +97,7 @@ public final class PrincipalUsage {
     void addRegistrations(long more, long bytes) {
         registrations.addAndGet(more);
         registrationBytes.addAndGet(bytes);
+        bytesOfAll.add(bytes);
     }
 
     void addSubscriptions(long more) {

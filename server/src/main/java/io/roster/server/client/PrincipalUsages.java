@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The usage of each principal. The users file bounds their number. Thread: any. */
 public final class PrincipalUsages {
@@ -15,7 +16,8 @@ public final class PrincipalUsages {
     private static final long RETRY_AFTER_MS = 1_000;
 
     private final ConcurrentMap<String, PrincipalUsage> byPrincipal = new ConcurrentHashMap<>();
-    private final PrincipalUsage withoutPrincipal = new PrincipalUsage("", PrincipalQuota.NONE);
+    private final PrincipalUsage withoutPrincipal = new PrincipalUsage("", PrincipalQuota.NONE, new LongAdder());
+    private final LongAdder registrationBytes = new LongAdder();
     private final PrincipalQuota quota;
 
     public PrincipalUsages(PrincipalQuota quota) {
@@ -30,7 +32,7 @@ public final class PrincipalUsages {
     PrincipalUsage of(String principal) {
         return principal.isEmpty()
                 ? withoutPrincipal
-                : byPrincipal.computeIfAbsent(principal, name -> new PrincipalUsage(name, quota));
+                : byPrincipal.computeIfAbsent(principal, name -> new PrincipalUsage(name, quota, registrationBytes));
     }
 
     /**

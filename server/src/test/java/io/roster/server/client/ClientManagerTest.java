@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class ClientManagerTest {
@@ -106,7 +107,8 @@ class ClientManagerTest {
 
     @Test
     void requestsOverTheRateOfAPrincipalAreDelayed() {
-        PrincipalUsage usage = new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1, 1_000));
+        PrincipalUsage usage =
+                new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1, 1_000), new LongAdder());
         assertThat(usage.requestDelayNanos(1_000, 0))
                 .as("a burst of one second")
                 .isZero();

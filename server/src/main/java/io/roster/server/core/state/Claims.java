@@ -9,6 +9,7 @@ import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -144,21 +145,27 @@ final class Claims {
         }
     }
 
+    /** It keeps one writer from filling its own quota and that of the durable data, so other accounts do not count. */
     private void checkLeavesRoom(@Nullable PrincipalUsage usage, boolean isNewService, int more, long bytes) {
         if (usage == null) {
             return;
         }
         PrincipalQuota quota = usage.quota();
+        DurableUsage durable = counters.durable.get();
         if (more > 0) {
-            quota.checkLeavesRoom("max-instances", usage.registrations() + more, freeInstances() - more);
+            long free = Math.max(freeInstances(), limits.instances() - durable.instances() - usage.registrations());
+            quota.checkLeavesRoom("max-instances", usage.registrations() + more, free - more);
         }
         if (bytes > 0) {
-            quota.checkLeavesRoom("max-registry-bytes", usage.registrationBytes() + bytes, freeBytes() - bytes);
+            long free = freeBytes() + usage.registrationBytesOfOthers();
+            quota.checkLeavesRoom("max-registry-bytes", usage.registrationBytes() + bytes, free - bytes);
         }
         if (isNewService) {
             // A service has no owner, but each instance may have created one.
             long services = Math.min(usage.registrations() + 1, (long) (quota.share() * limits.services()));
-            quota.checkLeavesRoom("max-services", services, freeServices() - 1);
+            long free =
+                    Math.max(freeServices() - 1, limits.services() - durable.services() - usage.registrations() - 1);
+            quota.checkLeavesRoom("max-services", services, free);
         }
     }
 

@@ -11,6 +11,7 @@ import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceFacts;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -471,5 +473,10 @@ public final class Registry {
     /** The registry in numbers. */
     public RegistryStats stats() {
         return counters.stats(shards, rejected.get());
+    }
+
+    /** Sets where the quotas of accounts learn what the durable data uses. The supplier must not block. */
+    public void watchDurableUsage(Supplier<DurableUsage> usage) {
+        counters.durable = usage;
     }
 }

@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.core.command.EditableService;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.outcome.RegistryException;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what all shards hold together. Thread: any; the sums may lag behind a command that is being applied. */
@@ -24,6 +26,9 @@ final class RegistryCounters {
     final AtomicLong services = new AtomicLong();
 
     final AtomicLong claims = new AtomicLong();
+
+    /** What the durable data uses of the limits. It does not block. */
+    volatile Supplier<DurableUsage> durable = () -> DurableUsage.NONE;
 
     final AtomicLong heldRemovals = new AtomicLong();
 

@@ -65,6 +65,7 @@ public final class DurableCommands {
         this.registry = registry;
         this.quota = quota;
         this.writerQuota = new DurableQuota(store, registry, quota);
+        registry.watchDurableUsage(() -> store.services().usage());
     }
 
     public WriterQuota writerQuota() {

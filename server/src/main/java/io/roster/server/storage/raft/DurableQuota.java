@@ -6,6 +6,7 @@ import io.roster.server.client.PrincipalQuota;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.SwapOverride;
 import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;

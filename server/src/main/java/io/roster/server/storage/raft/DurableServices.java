@@ -10,6 +10,7 @@ import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
@@ -47,7 +48,8 @@ final class DurableServices {
 
     private final Map<ServiceName, ServiceData> services = new HashMap<>();
 
-    private DurableUsage usage = DurableUsage.NONE;
+    /** Event loops read it without the monitor. */
+    private volatile DurableUsage usage = DurableUsage.NONE;
 
     private long instanceBytes;
 
@@ -254,7 +256,7 @@ final class DurableServices {
 
     private void count(ServiceName name, ServiceData data, int sign) {
         servicesDigest += sign * data.digest(name);
-        usage = usage.plus(sign, data.usage(name));
+        usage = usage().plus(sign, data.usage(name));
         instanceBytes += sign * data.instanceBytes;
         overrideCount += (long) sign * data.overrides.size();
         drainedCount += (long) sign * data.drains.size();
@@ -265,7 +267,7 @@ final class DurableServices {
         }
     }
 
-    synchronized DurableUsage usage() {
+    DurableUsage usage() {
         return usage;
     }
 

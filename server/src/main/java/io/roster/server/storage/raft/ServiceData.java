@@ -5,6 +5,7 @@ package io.roster.server.storage.raft;
 import com.google.common.collect.Sets;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;

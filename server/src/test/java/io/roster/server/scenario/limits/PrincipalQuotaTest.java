@@ -3,6 +3,7 @@
 package io.roster.server.scenario.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.StatusRuntimeException;
@@ -87,6 +88,16 @@ class PrincipalQuotaTest {
                     assertThat(usage.getInstances()).isEqualTo(5);
                     assertThat(usage.getRegistryBytes()).isPositive();
                 });
+    }
+
+    @Test
+    void twoAccountsCanEachUseTheirWholeQuota() {
+        for (int i = 0; i < 5; i++) {
+            register(server.writer, i);
+            register(server.operator, 10 + i);
+        }
+
+        assertThatThrownBy(() -> register(server.writer, 5)).hasMessageContaining("instances of writer: limit of 5");
     }
 
     @Test
