@@ -60,6 +60,13 @@ SPDX-License-Identifier: Apache-2.0
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
+    <!-- Tests compare the syntax check with the parser of the oldest supported Spring Boot, which is the strictest. -->
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.4</version>
+      <scope>test</scope>
+    </dependency>
     <!-- JSON for the calls of the gRPC API over HTTP; grpc-services needs it anyway. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -14,6 +14,8 @@ export default {
   CONTENT_WAS_ROLLED_BACK: '此内容的金丝雀发布（修订号 {0}）已被回滚。',
   UNDOES_ROLLBACK: '此操作会撤销一次回滚：修订号 {0} 已用更早的版本替换了此内容。',
   CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',
+  YAML_TAB: 'Spring Boot 无法读取此处的制表符，请改用空格',
+  JSON_COMMENT: 'JSON 不支持注释，部分应用无法读取此注释',
   BYTE_ORDER_MARK: '内容以字节顺序标记（BOM）开头，部分应用无法读取',
   MERGE_CONFLICT: '此处开始有未解决的合并冲突',
   READ_AS_REPOSITORY: '文件夹 {0} 看起来是代码仓库，因此其名称不用作分组',

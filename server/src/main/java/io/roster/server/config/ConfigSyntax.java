@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.primitives.Bytes;
 import io.roster.server.budget.Work;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -52,6 +54,9 @@ public final class ConfigSyntax {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+
+    private static final JsonFactory JSON_WITH_COMMENTS =
+            JSON.rebuild().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
     private static final Set<String> TYPES = Set.of("json", "yaml", "toml", "xml", "properties");
 
@@ -91,13 +96,19 @@ public final class ConfigSyntax {
             warnings.accept(ConfigText.BYTE_ORDER_MARK.of());
         }
         int length = content.length - start;
-        Reader text = new InputStreamReader(new ByteArrayInputStream(content, start, length), UTF_8);
+        Supplier<Reader> text = () -> new InputStreamReader(new ByteArrayInputStream(content, start, length), UTF_8);
         return Work.run(() -> Optional.ofNullable(
                         switch (type) {
-                            case "json" -> json(new WorkReader(text));
-                            case "yaml" -> yaml(new YamlEvents(text, length), warnings);
-                            case "toml" -> toml(new WorkReader(text));
-                            case "xml" -> xml(new WorkReader(text), content);
+                            case "json" -> json(text, warnings);
+                            case "yaml" ->
+                                yaml(
+                                        new YamlEvents(text.get(), length),
+                                        Bytes.contains(content, (byte) '\t')
+                                                ? new YamlTabs(text.get(), warnings)::check
+                                                : event -> {},
+                                        warnings);
+                            case "toml" -> toml(new WorkReader(text.get()));
+                            case "xml" -> xml(new WorkReader(text.get()), content);
                             case "properties" -> properties(content, start);
                             default -> null;
                         }))
@@ -126,8 +137,22 @@ public final class ConfigSyntax {
                 : at(location.getLineNr(), location.getColumnNr(), mistake.getOriginalMessage());
     }
 
-    private static @Nullable Sentence json(Reader text) {
-        try (JsonParser parser = JSON.createParser(text)) {
+    /** .NET and other parsers read comments, so they are no mistake. */
+    private static @Nullable Sentence json(Supplier<Reader> text, Consumer<Sentence> warnings) {
+        Sentence mistake = json(JSON, new WorkReader(text.get()));
+        if (mistake == null) {
+            return null;
+        }
+        Sentence other = json(JSON_WITH_COMMENTS, new WorkReader(text.get()));
+        if (other == null) {
+            List<Sentence> place = mistake.arguments();
+            warnings.accept(ConfigText.AT_LINE.of(place.get(0), place.get(1), ConfigText.JSON_COMMENT.of()));
+        }
+        return other;
+    }
+
+    private static @Nullable Sentence json(JsonFactory factory, Reader text) {
+        try (JsonParser parser = factory.createParser(text)) {
             if (parser.nextToken() == null) {
                 return at(1, 1, "there is no value");
             }
@@ -166,9 +191,13 @@ public final class ConfigSyntax {
         }
     }
 
-    private static @Nullable Sentence yaml(YamlEvents events, Consumer<Sentence> warnings) {
+    private static @Nullable Sentence yaml(YamlEvents events, Consumer<Event> tabs, Consumer<Sentence> warnings) {
         YamlStructure structure = new YamlStructure(warnings);
-        Runnable step = () -> structure.check(events.next());
+        Runnable step = () -> {
+            Event event = events.next();
+            structure.check(event);
+            tabs.accept(event);
+        };
         try {
             while (events.hasNext()) {
                 Work.execute(step);

@@ -15,6 +15,8 @@ public enum ConfigText implements Template {
     CONTENT_WAS_ROLLED_BACK("The rollout of this content (revision {0}) was rolled back."),
     UNDOES_ROLLBACK("This undoes a rollback: revision {0} had replaced this content with an earlier version."),
     CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),
+    YAML_TAB("Spring Boot cannot read a tab here; replace it with spaces"),
+    JSON_COMMENT("JSON has no comments, so some applications cannot read this one"),
     BYTE_ORDER_MARK("the content starts with a byte order mark, which some applications cannot read"),
     MERGE_CONFLICT("an unresolved merge conflict starts here"),
     READ_AS_REPOSITORY("the folder {0} looks like a repository, so its name is not used as a group"),

@@ -4,8 +4,11 @@ package io.roster.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.roster.server.budget.WorkBudget;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 class ConfigSyntaxTest {
 
@@ -76,6 +80,73 @@ class ConfigSyntaxTest {
         assertThat(problem("xml", "<a>".repeat(101) + "</a>".repeat(101))).isEqualTo("null");
         assertThat(problem("xml", "<a " + lines(201, "k%d='1'") + "/>")).isEqualTo("null");
         assertThat(problem("xml", "<a>" + "&amp;".repeat(100_001) + "</a>")).isEqualTo("null");
+    }
+
+    private static List<String> warnings(String type, String content) {
+        List<String> warnings = new ArrayList<>();
+        assertThat(ConfigSyntax.problem(type, content.getBytes(UTF_8), warning -> warnings.add(warning.text())))
+                .isNull();
+        return warnings;
+    }
+
+    @Test
+    void aCommentInJsonIsOnlyAWarning() {
+        assertThat(warnings("json", "{\n  // why\n  \"a\": 1 /* two */\n}"))
+                .singleElement()
+                .asString()
+                .matches("line 2, column .*JSON has no comments.*");
+        assertThat(warnings("json", "{\"url\": \"http://a/*\"}")).isEmpty();
+        assertThat(problem("json", "{|// why|\"a\" 1}")).startsWith("line 3, ").doesNotContain("COMMENTS");
+    }
+
+    @Test
+    void theFirstTabThatSpringCannotReadIsNamed() {
+        assertThat(warnings("yaml", "😀: 5\r\n\t\r\nb: \"x\"\t# note"))
+                .singleElement()
+                .asString()
+                .startsWith("line 2, column 1: Spring Boot cannot read a tab");
+    }
+
+    /** SnakeYAML is the parser of Spring Boot. */
+    @Test
+    void aTabGetsAWarningExactlyIfSnakeYamlRejectsIt() {
+        String document = """
+                # a note
+                plain: one two # note
+                quoted: "x y" # note
+                single: 'x'
+
+                long: first
+                  second
+                list:
+                  - a
+                  - [b, "c", {d: e}]
+                empty:
+                named: &x 1
+                alias: *x
+                block: |
+                  some text
+                last: 😀 end
+                """;
+        int warned = 0;
+        List<String> wrong = new ArrayList<>();
+        for (int at = 0;
+                at <= document.length();
+                at = at == document.length() ? at + 1 : document.offsetByCodePoints(at, 1)) {
+            String content = document.substring(0, at) + '\t' + document.substring(at);
+            if (ConfigSyntax.problem("yaml", content.getBytes(UTF_8), warning -> {}) == null) {
+                boolean hasWarning = !warnings("yaml", content).isEmpty();
+                if (hasWarning != (catchThrowable(() -> new Yaml().load(content)) != null)) {
+                    wrong.add(content.lines()
+                            .filter(line -> line.contains("\t"))
+                            .findFirst()
+                            .orElseThrow());
+                }
+                warned += hasWarning ? 1 : 0;
+            }
+        }
+        assertThat(wrong).isEmpty();
+        assertThat(warned).isGreaterThan(3);
     }
 
     @Test

@@ -53,6 +53,11 @@ final class YamlSubstitution {
                     long lengthBefore = out.length();
                     writeQuoted(scalar, CharBuffer.wrap(content, start, copiedChars), decrypt, out);
                     growth = out.length() - lengthBefore - (to - from);
+                    // Spring Boot's parser reads a tab after a plain scalar, but not after quotes.
+                    int blanks = isBlock(scalar) ? 0 : blanksAt(content, copiedChars);
+                    out.write(" ".repeat(blanks));
+                    copiedChars += blanks;
+                    copiedCodePoints += blanks;
                 }
                 indentation.advancePast(event);
                 keyLimit.advancePast(event, growth);
@@ -62,6 +67,14 @@ final class YamlSubstitution {
                     + "a syntax error (expected: valid yaml around sealed values)");
         }
         out.copy(content, copiedChars, content.length());
+    }
+
+    private static int blanksAt(String content, int start) {
+        int end = start;
+        while (end < content.length() && (content.charAt(end) == ' ' || content.charAt(end) == '\t')) {
+            end++;
+        }
+        return end - start;
     }
 
     private static boolean beginsLine(String content, int start) {

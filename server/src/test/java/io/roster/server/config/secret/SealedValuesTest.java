@@ -151,6 +151,7 @@ class SealedValuesTest {
                 arguments("a.properties", "a[]=§,c", "a,b", "a[]=a\\u002cb,c"),
                 arguments("a.json", "/* \"¶ */ [\"§\"] // ¶", "\"", "/* \"¶ */ [\"\\\"\"] // ¶"),
                 arguments("key.pem", "§\n", "a\\\nä", "a\\\nä\n"),
+                arguments("a.yaml", "a: §\t # 😀\t\n§\t: §\t\n", "b", "a: \"b\"  # 😀\t\n\"b\" : \"b\" \n"),
                 arguments("a.yaml", "a: |\n  §", "b", "a: \"b\"\n"),
                 arguments("a.yaml", "a: |\r  §\rc: 1", "b", "a: \"b\\n\"\nc: 1"),
                 arguments("a.yaml", "a:\n|\n  §", "b", "a:\n \"b\"\n"),
