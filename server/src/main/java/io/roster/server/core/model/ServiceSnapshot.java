@@ -315,10 +315,14 @@ public final class ServiceSnapshot {
     private record ScaledKey(View view) {}
 
     private ServiceSnapshot scaled(View view) {
-        if (select(view).instances().stream().noneMatch(SlowStart::hasFraction)) {
+        List<Instance> selected = select(view).instances();
+        if (selected.stream().noneMatch(IntegerWeights::hasFraction)) {
             return this;
         }
-        return with(instances.stream().map(SlowStart::scaled).toList());
+        int factor = IntegerWeights.factorFor(selected);
+        return with(instances.stream()
+                .map(each -> IntegerWeights.scaled(each, factor))
+                .toList());
     }
 
     /** The same revision with other instances. It has no diffs. */

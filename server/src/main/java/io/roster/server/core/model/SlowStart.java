@@ -59,16 +59,6 @@ public final class SlowStart {
         return (periodMs * percent * PARTS / 100 + STEPS - 1) / STEPS;
     }
 
-    /** Whether a library that truncates weights would give a starting instance too few calls. */
-    static boolean hasFraction(Instance listed) {
-        return listed.startingPercent() > 0 && listed.weight() != Math.rint(listed.weight());
-    }
-
-    /** An instance with a weight that is an integer in each step. */
-    static Instance scaled(Instance listed) {
-        return listed.weight() == 0 ? listed : listed.withWeight(Math.max(1, Math.rint(listed.weight() * PARTS)));
-    }
-
     /** An instance without the mark that a script has copied from a list. A copy keeps that of its source registry. */
     public static Instance unmarked(Instance instance) {
         if (!instance.metadata().containsKey(TrafficRules.STARTING) || MigrationMarks.isCopy(instance)) {

@@ -54,6 +54,19 @@ class ConsumerListsTest extends Sites {
         }
     }
 
+    @Test
+    void theGoClientGetsAFractionalWeightAsAnIntegerWithTheSameShare() throws IOException {
+        Site site = site("one", IN_MEMORY);
+        site.register("orders", 1);
+        site.register("orders", 2);
+
+        site.roster("override", "orders", "127.0.0.9:2", "--weight", "0.5");
+
+        assertThat(http(site, OPERATOR, LIST, "User-Agent: Nacos-Go-Client:v1.1.4"))
+                .contains("\"weight\":10.0", "\"weight\":5.0");
+        assertThat(http(site, OPERATOR, LIST)).contains("\"weight\":1.0", "\"weight\":0.5");
+    }
+
     private static String instance(String method, String ip) {
         return method + " /nacos/v1/ns/instance?serviceName=orders&port=80&ip=" + ip;
     }
