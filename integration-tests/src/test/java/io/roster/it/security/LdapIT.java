@@ -15,6 +15,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.AccountStore;
+import io.roster.server.security.authentication.LoginService;
 import io.roster.server.security.authentication.LoginService.Login;
 import io.roster.server.security.authentication.TokenKey;
 import io.roster.server.security.files.FileWatcher;
@@ -118,6 +119,24 @@ class LdapIT {
     }
 
     @Test
+    void anEntryWithTwoNamesIsOneUser() throws IOException {
+        restart(ldap -> ldap.remove("groupBase"));
+
+        assertThat(outcome("former", "secret")).isEqualTo("corp#renamed");
+        assertThat(outcome("renamed", "secret")).isEqualTo("corp#renamed");
+    }
+
+    @Test
+    void tooManyGroupsRejectOnlyThatLogin() throws IOException {
+        // The directory returns at most five entries, and this filter finds all of them.
+        restart(ldap -> ldap.put("groupBase", "dc=example").put("groupFilter", "(|(member={dn})(objectClass=*))"));
+
+        assertThat(outcome("developer", "secret")).contains("PERMISSION_DENIED", "more groups for this user");
+        assertThat(outcome("developer", "wrong")).isEqualTo(WRONG);
+        assertThat(access.problems()).isEmpty();
+    }
+
+    @Test
     void theAdminOfTheDirectoryIsNotTheLocalOne() {
         assertThat(outcome("admin", "secret")).isEqualTo(WRONG);
         assertThat(outcome("Admin", "local")).isEqualTo(WRONG);
@@ -178,6 +197,31 @@ class LdapIT {
         Files.writeString(directory.resolve("ldap-password"), "search");
         assertThat(outcome("developer", "secret")).isEqualTo(DEVELOPER);
         assertThat(access.problems()).isEmpty();
+    }
+
+    @Test
+    void theLastVerifiedPasswordCountsOnlyInAnOutageAndCannotBeGuessed() throws IOException {
+        LoginService logins = Objects.requireNonNull(access.logins());
+        assertThat(outcome("developer", "secret")).isEqualTo(DEVELOPER);
+        assertThat(outcome("developer", "typo")).isEqualTo(WRONG);
+        assertThat(logins.lastVerified("developer", "secret", HOST)).isEmpty();
+
+        Files.writeString(directory.resolve("ldap-password"), "outdated");
+        nowMs.addAndGet(3_600_000);
+        assertThat(outcome("developer", "secret")).isEqualTo(OUTAGE);
+
+        assertThat(logins.lastVerified("DEVELOPER", "secret", HOST))
+                .get()
+                .extracting("name")
+                .isEqualTo(DEVELOPER);
+        assertThat(logins.lastVerified("operator", "secret", HOST)).isEmpty();
+        IntStream.range(0, 5)
+                .forEach(i -> assertThat(logins.lastVerified("developer", "guess" + i, HOST))
+                        .isEmpty());
+        assertThat(logins.lastVerified("developer", "secret", HOST))
+                .as("beyond the limit")
+                .isEmpty();
+        assertThat(logins.lastVerified("developer", "secret", "127.0.0.2")).isPresent();
     }
 
     @Test

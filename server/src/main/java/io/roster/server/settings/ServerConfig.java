@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.settings;
 
+import com.google.common.base.Splitter;
 import io.roster.server.client.EvictionRule;
 import io.roster.server.client.EvictionRule.Cause;
 import io.roster.server.client.PrincipalQuota;
@@ -28,7 +29,10 @@ import io.roster.server.transport.http.HttpLimits;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -452,7 +456,8 @@ public final class ServerConfig {
                 values.countOr(Setting.MAX_HTTP_HEADER_BYTES, HttpLimits.HEADER_BYTES),
                 (int) values.number(Setting.MAX_HTTP_BODY_BYTES),
                 values.number(Setting.HTTP_IDLE_TIMEOUT),
-                corsOrigins());
+                corsOrigins(),
+                hostNames());
     }
 
     public TrustedProxies trustedProxies() {
@@ -462,6 +467,16 @@ public final class ServerConfig {
             throw ConfigException.of(Setting.TRUSTED_PROXIES, text, Setting.TRUSTED_PROXIES.range());
         }
         return proxies;
+    }
+
+    private Set<String> hostNames() {
+        String text = values.text(Setting.HOST_NAMES);
+        List<String> names =
+                Splitter.on(',').trimResults().omitEmptyStrings().splitToList(text.toLowerCase(Locale.ROOT));
+        if (!names.stream().allMatch(name -> name.matches("[a-z0-9._-]+|\\[[0-9a-f:.]+]"))) {
+            throw ConfigException.of(Setting.HOST_NAMES, text, Setting.HOST_NAMES.range());
+        }
+        return Set.copyOf(names);
     }
 
     private CorsOrigins corsOrigins() {

@@ -168,8 +168,8 @@ public enum Setting {
             Group.SERVER,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
-            "Maximum size of the old versions of all configurations, with their content. Beyond it, the oldest"
-                    + " versions of the largest histories are dropped. 0: only the disk and max-held-bytes limit it."),
+            "Maximum size of all old versions and deleted configurations, with their content. Beyond it, the"
+                    + " namespace that has the most loses first. 0: only the disk and max-held-bytes limit it."),
     NACOS_SINGLE_KIND(
             Group.SERVER,
             "true",
@@ -392,6 +392,12 @@ public enum Setting {
             ValueType.text("ORIGINS", "* or comma-separated origins such as https://console.example.com"),
             "Origins whose web pages may call the HTTP APIs from a browser, changes included. *: all. "
                     + "Changes from pages of other origins are rejected."),
+    HOST_NAMES(
+            Group.HTTP,
+            "",
+            ValueType.text("NAMES", "comma-separated host names without ports, such as registry.example.com"),
+            "Further names under which a server on a loopback address serves requests without credentials, as behind "
+                    + "a proxy on the same machine. Name only hosts whose DNS records you control."),
     HTTP_IDLE_TIMEOUT(
             Group.HTTP,
             "60000",

@@ -19,6 +19,7 @@ import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
+import io.roster.server.text.Shell;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -233,7 +234,7 @@ public final class Console implements Feature {
         exchange.answerWhenDone(access.revoker().logOut(logout), failure -> {
             List<Sentence> warnings = failure == null
                     ? new CredentialWarnings(access, members).ofDurableChange()
-                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), logout.user()));
+                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), Shell.quoted(logout.user())));
             exchange.json(
                     200,
                     warnings.stream()

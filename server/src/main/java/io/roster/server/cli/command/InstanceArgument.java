@@ -13,6 +13,7 @@ import io.roster.server.cli.command.common.Invocation;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.text.Endpoint;
 import io.roster.server.text.Host;
+import io.roster.server.text.Shell;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Mixin;
@@ -156,7 +157,7 @@ final class InstanceArgument {
     static String text(ServiceRef service, String address, String cluster) {
         return ServiceArgument.arguments(service)
                 + ' '
-                + (address.startsWith("[") ? SelectingCommand.quoted(address) : address)
-                + (cluster.isEmpty() ? "" : " --cluster " + cluster);
+                + Shell.quoted(address)
+                + (cluster.isEmpty() ? "" : " --cluster " + Shell.quoted(cluster));
     }
 }

@@ -18,6 +18,7 @@ import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Shell;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,18 +200,13 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     private static String options(DrainScope scope) {
-        return (scope.getNamespace().equals(ALL) ? "" : " -n " + scope.getNamespace())
-                + (scope.getGroup().isEmpty() ? "" : " -g " + scope.getGroup())
-                + (scope.getCluster().isEmpty() ? "" : " --cluster " + scope.getCluster());
+        return (scope.getNamespace().equals(ALL) ? "" : " -n " + Shell.quoted(scope.getNamespace()))
+                + (scope.getGroup().isEmpty() ? "" : " -g " + Shell.quoted(scope.getGroup()))
+                + (scope.getCluster().isEmpty() ? "" : " --cluster " + Shell.quoted(scope.getCluster()));
     }
 
     private static String option(Enum<?> by, String value) {
-        return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + quoted(value);
-    }
-
-    /** Clients choose the value. Unquoted, a "#" or ";" in it would truncate a pasted command, and "[" begins a pattern. */
-    static String quoted(String value) {
-        return value.matches("[\\p{L}\\p{N}._:@/-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
+        return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + Shell.quoted(value);
     }
 
     final void print(DrainEffect effect, PrintWriter out) {

@@ -10,6 +10,7 @@ import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.GroupOptions;
+import io.roster.server.text.Shell;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -60,13 +61,11 @@ final class ServiceArgument {
 
     /** A service in a table cell: its {@link #label}, or only its name in the default namespace and group. */
     static String text(ServiceRef service) {
-        return arguments(service).equals(service.getName()) ? service.getName() : label(service);
+        return Shell.scope(service.getGroup(), service.getNamespace()).isEmpty() ? service.getName() : label(service);
     }
 
     /** A service as the arguments of a command: the group and the namespace only if they are not the default ones. */
     static String arguments(ServiceRef service) {
-        return service.getName()
-                + (List.of("", "DEFAULT_GROUP").contains(service.getGroup()) ? "" : " -g " + service.getGroup())
-                + (List.of("", "public").contains(service.getNamespace()) ? "" : " -n " + service.getNamespace());
+        return Shell.quoted(service.getName()) + Shell.scope(service.getGroup(), service.getNamespace());
     }
 }

@@ -130,6 +130,11 @@ public final class EurekaProtocol implements Feature {
                 Permission.WRITE,
                 writing(exchange -> leases.renew(exchange, app(exchange), id(exchange))));
         router.acceptAnonymous("PUT", base + "/apps/{app}/{id}");
+        // Only for a password during an outage of its directory: these clients have no login that could expire.
+        router.acceptOutdatedLogin(
+                "PUT",
+                base + "/apps/{app}/{id}",
+                exchange -> api.token(exchange) == null && leases.exists(exchange, app(exchange), id(exchange)));
         write(
                 router,
                 "DELETE",

@@ -7,6 +7,7 @@ import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.client.Situation;
 import io.roster.server.core.model.EurekaFields;
+import io.roster.server.core.model.EurekaState;
 import io.roster.server.core.model.EurekaStatus;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -78,7 +79,7 @@ record LeaseCalls(
                         .map(each -> registrations.renew(exchange, each))
                         .toList()),
                 renewed -> {
-                    if (needsRegistration(found)) {
+                    if (needsRegistration(found) || hasOtherStatus(found.get(0), exchange)) {
                         throw registerAgain(id);
                     }
                     situation.get().redirectHeartbeat();
@@ -143,6 +144,21 @@ record LeaseCalls(
         return fields.state().needsRegistration()
                 || fields.state().status() == EurekaStatus.UNKNOWN
                 || found.size() != Math.max(1, fields.services().names().size());
+    }
+
+    /** Two changes within a millisecond have the same timestamp, and their registrations may arrive in either order. */
+    private static boolean hasOtherStatus(Registration registration, Exchange heartbeat) {
+        EurekaState state = EurekaRegistrations.fields(registration).state();
+        String status = heartbeat.parameters().text("status", "");
+        return !status.isEmpty()
+                && state.override() == null
+                && state.changedAtMs() == changedAtMs(heartbeat)
+                && state.reported() != EurekaStatus.of(status);
+    }
+
+    /** Whether the user of a request may renew this instance, and it is registered. */
+    boolean exists(Exchange exchange, String app, String id) {
+        return !registrations.permitted(exchange, Role.WRITE, app, id).isEmpty();
     }
 
     private static HttpError registerAgain(String id) {

@@ -80,7 +80,7 @@ public final class LdapProvider {
      *
      * @param waitedMs the time in the queue. A late check is dropped, so that a hanging directory leaves no backlog.
      * @return null for an unknown user or a wrong password
-     * @throws RegistryException UNAVAILABLE if the password could not be checked
+     * @throws RegistryException UNAVAILABLE if the password could not be checked, or PERMISSION_DENIED
      */
     @Nullable
     Match check(String name, String password, long waitedMs) {
@@ -90,6 +90,11 @@ public final class LdapProvider {
         LdapClient.Member member;
         try {
             member = client.authenticate(access.read(), name, password);
+        } catch (LdapClient.TooManyGroupsException tooMany) {
+            throw RegistryException.denied(
+                    provider.name() + '#' + tooMany.user(),
+                    "the LDAP directory " + provider.name() + " has more groups for this user than a search may return."
+                            + " Ask an operator to narrow groupBase or groupFilter, or to raise the directory's size limit");
         } catch (IOException outage) {
             String reason = LogText.of(String.valueOf(outage.getMessage()), MAX_SHOWN_LENGTH);
             if (!failure.getAndSet(reason).equals(reason)) {
@@ -105,6 +110,11 @@ public final class LdapProvider {
             log.info("the LDAP directory {} is available again", provider.name());
         }
         return match(member);
+    }
+
+    /** The name of the principal. */
+    String userName(Match match) {
+        return provider.name() + '#' + match.name();
     }
 
     /** Fails as {@link IdentityProvider#principal}. */

@@ -5,6 +5,7 @@ package io.roster.server.security.authentication;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Shell;
 import io.roster.server.text.Text;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -28,7 +29,7 @@ public final class LoginRevoker {
     public static String afterPasswordChange(String user) {
         return "Open streams of " + user + " continue, but get no new secrets until they log in again. Clients that"
                 + " send the old password with each request, such as Eureka clients, are rejected and lose their instances."
-                + " If the old password has leaked, end the streams with: roster user revoke " + user;
+                + " If the old password has leaked, end the streams with: roster user revoke " + Shell.quoted(user);
     }
 
     /**

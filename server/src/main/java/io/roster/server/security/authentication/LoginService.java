@@ -41,6 +41,7 @@ public final class LoginService implements AutoCloseable {
     private final PasswordChecks<User> localChecks;
     private final PasswordChecks<LdapProvider.Match> ldapChecks;
     private final NewPasswords newPasswords;
+    private final VerifiedPasswords verified = new VerifiedPasswords();
 
     /** The number of the last login of each user from each host. */
     private final Cache<UserAtHost, Long> lastLogins =
@@ -152,6 +153,26 @@ public final class LoginService implements AutoCloseable {
         return check(user, password, host);
     }
 
+    /**
+     * While the LDAP directory is failing, the user whose password it has last accepted, unless that was since rejected
+     * or revoked. Only the heartbeat of an existing instance may rely on this. Does not block.
+     */
+    public Optional<Principal> lastVerified(String name, String password, String host) {
+        UserDirectory users = directory.get();
+        LdapProvider ldap = users.ldap();
+        if (ldap == null
+                || !ldap.isFailing()
+                || name.length() > MAX_NAME_LENGTH
+                || password.length() > MAX_LDAP_PASSWORD_LENGTH
+                || users.user(name) != null
+                || !verified.has(name)) {
+            return Optional.empty();
+        }
+        return ldapChecks
+                .checkAtOnce(LdapSearch.fold(name), host, () -> verified.find(users, ldap, name, password))
+                .map(match -> users.loggedIn(users.admit(ldap.principal(match))));
+    }
+
     public Stream<String> outages() {
         return Stream.ofNullable(directory.get().ldap())
                 .filter(ldap -> ldap.isFailing() && nowMs.getAsLong() - ldapFailedMs < OUTAGE_SHOWN_MS)
@@ -215,10 +236,16 @@ public final class LoginService implements AutoCloseable {
         long queuedMs = nowMs.getAsLong();
         Supplier<Optional<LdapProvider.Match>> comparison = () -> {
             try {
-                return Optional.ofNullable(ldap.check(name, password, nowMs.getAsLong() - queuedMs));
-            } catch (RegistryException outage) {
-                ldapFailedMs = nowMs.getAsLong();
-                throw outage;
+                LdapProvider.Match match = ldap.check(name, password, nowMs.getAsLong() - queuedMs);
+                verified.onChecked(users, ldap, name, password, match);
+                return Optional.ofNullable(match);
+            } catch (RegistryException failure) {
+                if (failure.code() == RegistryException.Code.UNAVAILABLE) {
+                    ldapFailedMs = nowMs.getAsLong();
+                } else {
+                    verified.forget(name);
+                }
+                throw failure;
             }
         };
         // After a revocation the directory is asked again, since the cached password may be the leaked one.

@@ -151,6 +151,17 @@ final class PasswordChecks<T> implements AutoCloseable {
         return check.result().copy();
     }
 
+    /** Runs a quick comparison on the caller's thread, within the limits of failed logins. Empty beyond them. */
+    Optional<T> checkAtOnce(String name, String host, Supplier<Optional<T>> comparison) {
+        String network = ClientNetwork.of(host);
+        Source source = new Source(network, digest(name, network));
+        synchronized (this) {
+            Optional<T> result = takeAttempt(source) > 0 ? Optional.empty() : comparison.get();
+            result.ifPresent(correct -> giveBackAttempt(source));
+            return result;
+        }
+    }
+
     /**
      * Hashes a new password.
      *

@@ -10,9 +10,11 @@ import io.roster.server.security.principal.PrincipalView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ public final class UserDirectory {
     private final Map<String, User> users = new HashMap<>();
     private final List<String> hashes = new ArrayList<>();
     private final Map<String, Principal> tokens = new HashMap<>();
+
+    private final Set<String> tokenNames = new HashSet<>();
     private final Map<X500Principal, Principal> subjects = new HashMap<>();
 
     private final Map<String, IdentityProvider> providers = new HashMap<>();
@@ -61,6 +65,7 @@ public final class UserDirectory {
         all.users.putAll(users);
         all.hashes.addAll(hashes);
         all.tokens.putAll(tokens);
+        all.tokenNames.addAll(tokenNames);
         all.subjects.putAll(subjects);
         all.issuers.addAll(issuers);
         providers.values().forEach(all::addProvider);
@@ -173,6 +178,7 @@ public final class UserDirectory {
      * @return false if another token has the digest
      */
     boolean addToken(String sha256, Principal principal) {
+        tokenNames.add(principal.name());
         return tokens.putIfAbsent(sha256, principal) == null;
     }
 
@@ -301,7 +307,7 @@ public final class UserDirectory {
         if (users.containsKey(principal.name())) {
             return PrincipalView.Kind.USER;
         }
-        return tokens.containsValue(principal) ? PrincipalView.Kind.TOKEN : PrincipalView.Kind.CERTIFICATE;
+        return tokenNames.contains(principal.name()) ? PrincipalView.Kind.TOKEN : PrincipalView.Kind.CERTIFICATE;
     }
 
     int size() {

@@ -10,6 +10,7 @@ import javax.naming.AuthenticationException;
 import javax.naming.NamingException;
 import javax.naming.NamingSecurityException;
 import javax.naming.OperationNotSupportedException;
+import javax.naming.SizeLimitExceededException;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InvalidAttributeValueException;
 import javax.naming.directory.SearchResult;
@@ -42,9 +43,26 @@ public final class LdapClient {
     /**
      * A user whose password is correct.
      *
-     * @param name as the directory spells it
+     * @param name as the directory spells it; the same for all names of one entry
      */
     public record Member(String name, Set<LdapName> groups) {}
+
+    /** The password is correct, but the user's groups exceed a limit of the directory or of the search. */
+    public static final class TooManyGroupsException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        private final String user;
+
+        TooManyGroupsException(String user) {
+            super(user + " has too many groups");
+            this.user = user;
+        }
+
+        public String user() {
+            return user;
+        }
+    }
 
     /** A client for replicas of one directory. It keeps no connections. */
     public LdapClient(List<String> urls, int timeoutMs, LdapSearch search) {
@@ -83,7 +101,7 @@ public final class LdapClient {
     }
 
     private @Nullable Member authenticateAt(String url, Access access, String name, String password)
-            throws NamingException {
+            throws NamingException, TooManyGroupsException {
         DirContext directory = LdapSockets.bind(url, access.tls(), timeoutMs, access.dn(), access.password());
         try {
             List<SearchResult> users = search.users(directory, name);
@@ -99,9 +117,15 @@ public final class LdapClient {
                         search.userAttribute());
                 return null;
             }
-            return canBind(url, access, user.getNameInNamespace(), password)
-                    ? new Member(spelling, search.groups(directory, user, spelling))
-                    : null;
+            if (!canBind(url, access, user.getNameInNamespace(), password)) {
+                return null;
+            }
+            String mainName = search.mainName(user);
+            try {
+                return new Member(mainName, search.groups(directory, user, spelling));
+            } catch (SizeLimitExceededException tooMany) {
+                throw new TooManyGroupsException(mainName);
+            }
         } finally {
             directory.close();
         }

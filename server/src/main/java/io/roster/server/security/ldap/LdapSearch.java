@@ -6,6 +6,7 @@ import com.google.common.base.CharMatcher;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +63,20 @@ public record LdapSearch(
                 .filter(value -> fold(value).equals(fold(name)))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * The one name of an entry that may have several, so that a revocation ends all its logins: the one in its DN, or
+     * else the first in alphabetical order. The entry must have a name.
+     */
+    String mainName(SearchResult user) throws NamingException {
+        LdapName dn = new LdapName(user.getNameInNamespace());
+        String inDn =
+                dn.isEmpty() ? "" : fold(String.valueOf(dn.getRdn(dn.size() - 1).getValue()));
+        return Collections.min(
+                values(user, userAttribute),
+                Comparator.comparing((String value) -> !fold(value).equals(inDn))
+                        .thenComparing(LdapSearch::fold));
     }
 
     Set<LdapName> groups(DirContext directory, SearchResult user, String name) throws NamingException {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.Credentials;
@@ -13,6 +14,9 @@ import io.roster.server.security.principal.Role;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.netty.Connections;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -85,22 +89,28 @@ record AuthFilter(AccessControl access, BrowserPolicy browsers) {
         if (continues == null || token == null || outdated == null) {
             return false;
         }
-        Caller caller = access.caller(outdated, exchange.from());
-        exchange.authenticated(caller, access.openCalls());
-        boolean isContinued;
-        try {
-            exchange.decode(route);
-            isContinued = continues.test(exchange);
-        } catch (HttpError | RegistryException malformed) {
-            isContinued = false;
-        }
-        if (!isContinued) {
+        if (!continuesAs(outdated, exchange, route)) {
             // Throws and audits the same rejection as on all other routes.
             authenticateToken(exchange, token);
         }
-        access.authorizeCall(caller, route.permission(), exchange.action());
-        route.call().answer(exchange);
+        answerContinued(exchange, route);
         return true;
+    }
+
+    /** Whether a request only continues what its user has begun, such as the lease of an instance. */
+    private boolean continuesAs(Principal principal, Exchange exchange, Router.Route route) {
+        exchange.authenticated(access.caller(principal, exchange.from()), access.openCalls());
+        try {
+            exchange.decode(route);
+            return Objects.requireNonNull(route.continues()).test(exchange);
+        } catch (HttpError | RegistryException malformed) {
+            return false;
+        }
+    }
+
+    private void answerContinued(Exchange exchange, Router.Route route) {
+        access.authorizeCall(exchange.caller(), route.permission(), exchange.action());
+        route.call().answer(exchange);
     }
 
     /** Wrong credentials get no grants, but no error either: some clients would repeat a refused request without a pause. */
@@ -130,12 +140,38 @@ record AuthFilter(AccessControl access, BrowserPolicy browsers) {
         if (token != null) {
             proceed(exchange, route, authenticateToken(exchange, token));
         } else if (password != null && logins != null) {
-            exchange.answerWhen(
-                    logins.verify(password.user(), password.password(), exchange.host()),
-                    principal -> proceed(exchange, route, principal));
+            authenticate(exchange, route, password, logins);
         } else {
             proceed(exchange, route, withoutToken(exchange, route));
         }
+    }
+
+    /** A heartbeat does not wait for a directory that is known to fail. The check still runs, and notices its return. */
+    private void authenticate(
+            Exchange exchange, Router.Route route, HttpApi.UserPassword password, LoginService logins) {
+        CompletableFuture<Principal> checked = logins.verify(password.user(), password.password(), exchange.host());
+        boolean isHeartbeat = route.continues() != null && route.api().isRegistration(exchange);
+        BooleanSupplier renewsInOutage = () -> isHeartbeat
+                && logins.lastVerified(password.user(), password.password(), exchange.host())
+                        .filter(principal -> continuesAs(principal, exchange, route))
+                        .isPresent();
+        if (!checked.isDone() && renewsInOutage.getAsBoolean()) {
+            answerContinued(exchange, route);
+            return;
+        }
+        exchange.answerWhenDone(checked, failure -> {
+            if (failure == null) {
+                proceed(exchange, route, checked.join());
+            } else if (isUnavailable(failure) && renewsInOutage.getAsBoolean()) {
+                answerContinued(exchange, route);
+            } else {
+                Futures.rethrow(failure);
+            }
+        });
+    }
+
+    private static boolean isUnavailable(Throwable failure) {
+        return failure instanceof RegistryException rejection && rejection.code() == RegistryException.Code.UNAVAILABLE;
     }
 
     private static @Nullable String token(Exchange exchange) {

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class BrowserPolicy {
     private static final String PROXY_ADVICE = "; a proxy must forward Host with its port, in nginx as $http_host";
 
     private final CorsOrigins origins;
+    private final Set<String> hostNames;
 
     /** The address that the port is bound to if that is a loopback address, else null. */
     private final @Nullable String onlyHost;
@@ -38,7 +40,8 @@ final class BrowserPolicy {
      * @param bound the address that the port is bound to
      * @param isAuthenticated whether authentication is on. If not, each request must pass {@link #checkHost}.
      */
-    BrowserPolicy(CorsOrigins origins, InetSocketAddress bound, boolean isAuthenticated) {
+    BrowserPolicy(CorsOrigins origins, Set<String> hostNames, InetSocketAddress bound, boolean isAuthenticated) {
+        this.hostNames = hostNames;
         this.origins = origins;
         boolean isLoopback = bound.getAddress() != null && bound.getAddress().isLoopbackAddress();
         this.onlyHost = isLoopback ? bound.getHostString() : null;
@@ -73,7 +76,8 @@ final class BrowserPolicy {
                     "Host",
                     host,
                     "localhost, a loopback address or the value of bind, " + onlyHost,
-                    PROXY_ADVICE + "; other names need " + (isAuthenticated ? "credentials" : "--users"));
+                    "; add the name of a proxy to --host-names; other names need "
+                            + (isAuthenticated ? "credentials" : "--users"));
         }
     }
 
@@ -108,12 +112,13 @@ final class BrowserPolicy {
                 403, RegistryException.invalid(header, value, expected).text() + advice);
     }
 
-    private static boolean isThisMachine(String host, String bound) {
+    private boolean isThisMachine(String host, String bound) {
         int colon = host.lastIndexOf(':');
         String name = (colon > host.lastIndexOf(']') ? host.substring(0, colon) : host).toLowerCase(Locale.ROOT);
         return name.equals(LOCALHOST)
                 || name.endsWith('.' + LOCALHOST)
                 || name.equalsIgnoreCase(bound)
+                || hostNames.contains(name)
                 || LOOPBACK_V4.matcher(name).matches()
                 || (name.startsWith("[") && isLoopbackV6(name));
     }

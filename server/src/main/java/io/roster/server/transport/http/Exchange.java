@@ -69,6 +69,8 @@ public final class Exchange {
     private volatile @Nullable Caller caller;
     private volatile @Nullable OpenCalls openCalls;
 
+    private boolean isDecoded;
+
     /** See {@link #about}. */
     private volatile @Nullable ServiceName service;
 
@@ -106,11 +108,14 @@ public final class Exchange {
     }
 
     /**
-     * Reads what the request contains. Its caller is authorized.
+     * Reads what the request contains, unless that was done. Its caller is authorized.
      *
      * @throws HttpError if it is malformed, or too long to be decoded
      */
     void decode(Router.Route route) {
+        if (isDecoded) {
+            return;
+        }
         byte[] whole = body;
         RequestBody reserved = received;
         if (whole.length > PartialMessageBudget.PUBLIC_BYTES
@@ -125,6 +130,7 @@ public final class Exchange {
                 target.query(), isForm ? whole : null, parts.fields(), api.hasCharsetParameter(), api.repeated(path()));
         parameters = route.fromPath().isEmpty() ? read : read.with(route.fromPath());
         body = parts.equals(Multipart.NONE) && !isForm ? whole : parts.files().getOrDefault("file", NOTHING);
+        isDecoded = true;
     }
 
     /**

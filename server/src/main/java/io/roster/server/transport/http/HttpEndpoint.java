@@ -72,7 +72,7 @@ public final class HttpEndpoint implements AutoCloseable {
             throws IOException {
         Lane lane = workers.open(REQUESTS);
         HttpConnections connections = new HttpConnections(maxConnections, limits.idleMs());
-        BrowserPolicy browsers = new BrowserPolicy(limits.origins(), port.address(), access.isOn());
+        BrowserPolicy browsers = new BrowserPolicy(limits.origins(), limits.hostNames(), port.address(), access.isOn());
         RequestHandler handler =
                 new RequestHandler(newRouter, new AuthFilter(access, browsers), browsers, limits, port, lane::offer);
         ChannelFuture binding = new ServerBootstrap()

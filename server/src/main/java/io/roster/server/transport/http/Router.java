@@ -124,7 +124,8 @@ public final class Router {
     }
 
     /**
-     * Lets a route that was added accept an outdated login token, as a stream outlives its login.
+     * Lets a route that was added accept an outdated login token, as a stream outlives its login. If it is a
+     * heartbeat, it also accepts the last verified password while the LDAP directory is unavailable.
      *
      * @param continues whether a decoded request only continues what its user has. It must not respond. Any other request
      *     is rejected as on all routes.

@@ -85,6 +85,22 @@ class EurekaTest extends Sites {
     }
 
     @Test
+    void aHeartbeatWithAnotherStatusOfTheSameChangeAsksForARegistration() {
+        String heartbeat = "PUT /apps/ORDERS/a?lastDirtyTimestamp=1000&status=";
+        eureka.register(instance("orders", "a", 1));
+        eureka.register(instance("orders", "a", 1).put("status", "STARTING"));
+
+        assertThat(eureka.status(heartbeat + "UP")).isEqualTo(404);
+        assertThat(eureka.status(heartbeat + "STARTING")).isEqualTo(200);
+        assertThat(eureka.status("PUT /apps/ORDERS/a?status=UP")).as("a script").isEqualTo(200);
+
+        eureka.register(instance("orders", "a", 1));
+        assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        assertThat(eureka.status(heartbeat + "OUT_OF_SERVICE")).isEqualTo(200);
+    }
+
+    @Test
     void hostNamesSecurePortsZonesAndMetadataSurviveBothWays() {
         ObjectNode sent = instance("orders", "a", 80);
         sent.putObject("securePort").put("$", 8443).put("@enabled", "true");

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class FailedResponseTest {
                 null,
                 new PortLimits(
                         new ConnectionLimit("port", 10, 10, System::nanoTime), memory, UnreadResponses.unlimited()));
-        HttpLimits limits = new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE);
+        HttpLimits limits = new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE, Set.of());
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);
                 HttpEndpoint http = HttpEndpoint.open(
                         port, 10, limits, AccessControl.off(), loops, new Workers(), () -> router, new NoHttp2())) {

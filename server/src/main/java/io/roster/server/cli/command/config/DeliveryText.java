@@ -4,6 +4,7 @@ package io.roster.server.cli.command.config;
 
 import io.roster.proto.v1.ConfigDelivery;
 import io.roster.proto.v1.ConfigKey;
+import io.roster.server.text.Shell;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +15,7 @@ public final class DeliveryText {
 
     /** A configuration as commands name it: the group and the namespace only if they are not the default ones. */
     public static String name(ConfigKey key) {
-        return key.getDataId()
-                + (List.of("", "DEFAULT_GROUP").contains(key.getGroup()) ? "" : " -g " + key.getGroup())
-                + (List.of("", "public").contains(key.getNamespace()) ? "" : " -n " + key.getNamespace());
+        return Shell.quoted(key.getDataId()) + Shell.scope(key.getGroup(), key.getNamespace());
     }
 
     public static String listeners(int count) {

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.settings.Setting;
 import java.nio.file.Path;
@@ -100,6 +101,20 @@ class BrowserAccessTest {
             })
     void theNamesOfThisMachineAreAccepted(String host) {
         assertThat(server.raw("GET /health/live", "Host: " + host)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void theNameOfAProxyCanBeAllowedAndTheErrorSaysHow() {
+        try (HttpServer proxied = HttpServer.start(Map.of(Setting.HOST_NAMES, "a.example, Registry.example"))) {
+            assertThat(proxied.raw("GET /health/live", "Host: registry.EXAMPLE:443"))
+                    .startsWith("HTTP/1.1 200");
+            assertThat(proxied.raw("GET /health/live", "Host: evil.registry.example"))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("--host-names")
+                    .doesNotContain("must forward");
+        }
+        assertThatThrownBy(() -> HttpServer.start(Map.of(Setting.HOST_NAMES, "https://registry.example")))
+                .hasMessageContaining("host-names");
     }
 
     @Test

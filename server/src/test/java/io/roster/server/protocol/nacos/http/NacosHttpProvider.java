@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
@@ -80,7 +81,7 @@ public final class NacosHttpProvider implements WireProvider {
             HttpEndpoint http = HttpEndpoint.open(
                     new PortConfig(any, null, null, limits),
                     10,
-                    new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE),
+                    new HttpLimits(8_192, 8_192, 1_000, 60_000, CorsOrigins.NONE, Set.of()),
                     AccessControl.off(),
                     loops,
                     new Workers(),

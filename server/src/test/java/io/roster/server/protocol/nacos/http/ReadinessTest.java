@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ class ReadinessTest {
                         new ConnectionLimit("port", 10, 10, System::nanoTime),
                         new PartialMessageBudget(1_000, UnreadResponses.unlimited()),
                         UnreadResponses.unlimited()));
-        HttpLimits limits = new HttpLimits(8_192, 8_192, 1_000, 10_000, CorsOrigins.NONE);
+        HttpLimits limits = new HttpLimits(8_192, 8_192, 1_000, 10_000, CorsOrigins.NONE, Set.of());
         try (NettyEventLoops loops = new NettyEventLoops(1, 100);
                 HttpEndpoint http = HttpEndpoint.open(
                         port, 10, limits, AccessControl.off(), loops, new Workers(), () -> router, new NoHttp2())) {
