@@ -47,6 +47,11 @@ public record ConfigEntry(
                 : Iterables.find(history, version -> version.gray().isEmpty() && version.isRemoval(), null);
     }
 
+    /** Whether no client gets any version of it, so that only its history is left. */
+    boolean isGone() {
+        return current == null && grays.isEmpty() && runningRollout() == null;
+    }
+
     /** The revision of the version that {@link #deletion} has removed; 0 if the history lacks it. */
     public long deletedRevision() {
         ConfigVersion last = current != null

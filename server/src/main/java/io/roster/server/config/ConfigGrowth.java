@@ -114,8 +114,8 @@ record ConfigGrowth(String author, long bytes) {
         ConfigEntry entry = present == null ? null : counted.apply(present);
         ConfigEntry next =
                 ConfigEdit.next(entry == null ? ConfigEntry.empty(key, 0, false) : entry, rule, version, limits);
-        return new ConfigGrowth(
-                version.change().account(), ConfigMemory.of(counted.apply(next)) - ConfigMemory.of(entry));
+        long before = entry == null || entry.isGone() ? 0 : ConfigMemory.of(entry);
+        return new ConfigGrowth(version.change().account(), ConfigMemory.of(counted.apply(next)) - before);
     }
 
     private static ConfigGrowth ofProgress(@Nullable ConfigEntry entry, Rollout.Progress next) {

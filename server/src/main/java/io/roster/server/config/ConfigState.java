@@ -34,7 +34,7 @@ public final class ConfigState {
     private final ConcurrentNavigableMap<ConfigKey, ConfigEntry> entries = new ConcurrentSkipListMap<>();
     private final ContentStore contents;
 
-    /** The memory of all entries without their old versions. */
+    /** The memory of the entries that are not gone, without their old versions. */
     private final Budget memory;
 
     private final OldVersions oldVersions = new OldVersions(entries);
@@ -45,6 +45,7 @@ public final class ConfigState {
     private volatile long revision;
     private volatile Lineage lineage = Lineage.NONE;
     private volatile boolean hasInherited;
+    private volatile long forgottenRevision;
 
     /** The number of entries: the map would count them each time. */
     private final AtomicInteger size = new AtomicInteger();
@@ -246,9 +247,19 @@ public final class ConfigState {
         return oldVersions;
     }
 
+    /** What the history budget has dropped since the last call. Waits for a running command. */
+    public synchronized HistoryLosses takeLosses() {
+        return oldVersions.takeLosses();
+    }
+
+    /** The latest deletion that the history budget has dropped since this state was loaded; 0 if there is none. */
+    public long forgottenRevision() {
+        return forgottenRevision;
+    }
+
     /** The memory of the configurations with all their versions, but without their contents. */
     public long heldBytes() {
-        return memory.used() + oldVersions.size().memory();
+        return memory.used() + oldVersions.droppable(true).memory();
     }
 
     /** The memory that quotas limit. Each {@linkplain ProtectedVersions protected version} counts for its author. */
@@ -304,9 +315,27 @@ public final class ConfigState {
         }
         HistorySize budget = ofCommand.budget();
         if (budget != null) {
-            oldVersions.dropBeyond(budget, this::put);
+            oldVersions.dropBeyond(budget, ofCommand.isByNamespace(), this::put, this::forget);
         }
         return visible;
+    }
+
+    private void forget(ConfigEntry deleted) {
+        long last = deleted.history().get(0).revision();
+        forgottenRevision = Math.max(forgottenRevision(), last);
+        remove(deleted);
+        if (last == changedRevision) {
+            // A member that starts from a snapshot must take the same change for the latest one.
+            changedRevision = 0;
+            changedMs = 0;
+            entries.values().forEach(this::noteChange);
+        }
+    }
+
+    private void remove(ConfigEntry entry) {
+        count(entry, -1);
+        entries.remove(entry.key());
+        size.decrementAndGet();
     }
 
     /**
@@ -319,11 +348,10 @@ public final class ConfigState {
             if (kept.size() == entry.history().size()) {
                 continue;
             }
-            count(entry, -1);
             if (kept.isEmpty()) {
-                entries.remove(entry.key());
-                size.decrementAndGet();
+                remove(entry);
             } else {
+                count(entry, -1);
                 ConfigEntry shorter = entry.withHistory(kept);
                 entries.put(entry.key(), shorter);
                 count(shorter, 1);
@@ -366,12 +394,16 @@ public final class ConfigState {
         count.addAndGet(added);
         quotas.add(entry.key(), added);
         rollouts.update(entry);
+        noteChange(entry);
+        return before;
+    }
+
+    private void noteChange(ConfigEntry entry) {
         ConfigVersion latest = entry.history().get(0);
         if (latest.revision() >= changedRevision) {
             changedRevision = latest.revision();
             changedMs = latest.change().atMs();
         }
-        return before;
     }
 
     private void count(@Nullable ConfigEntry entry, int sign) {
@@ -379,7 +411,9 @@ public final class ConfigState {
             return;
         }
         ConfigEntry kept = ProtectedVersions.of(entry);
-        ConfigMemory.count(kept, sign, memory);
+        if (!entry.isGone()) {
+            ConfigMemory.count(kept, sign, memory);
+        }
         oldVersions.count(entry, kept, sign);
         long next = digest + sign * entry.digest();
         digest = next;

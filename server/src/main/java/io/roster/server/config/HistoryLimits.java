@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param keepsDeleted whether a deleted version ages from its deletion. Released servers count from its publication,
  *     so they drop an old content at the moment when it is deleted.
  * @param budget for the {@link OldVersions} of all configurations together; null if there is none
+ * @param isByNamespace whether the budget includes deleted configurations, and the largest namespace loses first.
+ *     Release 0.7 knows only the other rule, by which the largest history loses first.
  */
 public record HistoryLimits(
         int versions,
         long ageMs,
         boolean keepsDeleted,
-        @Nullable HistorySize budget) {
+        @Nullable HistorySize budget,
+        boolean isByNamespace) {
 
     public static final HistoryLimits DEFAULT = new HistoryLimits(100, TimeUnit.DAYS.toMillis(30));
 
@@ -29,15 +32,19 @@ public record HistoryLimits(
     private static final long FOREVER_MS = Long.MAX_VALUE / 2;
 
     public HistoryLimits(int versions, long ageMs) {
-        this(versions, ageMs, false, null);
+        this(versions, ageMs, false, null, false);
     }
 
     public HistoryLimits keepingDeleted() {
-        return new HistoryLimits(versions, ageMs, true, budget);
+        return new HistoryLimits(versions, ageMs, true, budget, isByNamespace);
     }
 
     public HistoryLimits withBudget(@Nullable HistorySize next) {
-        return new HistoryLimits(versions, ageMs, keepsDeleted, next);
+        return new HistoryLimits(versions, ageMs, keepsDeleted, next, isByNamespace);
+    }
+
+    public HistoryLimits byNamespace(boolean isOn) {
+        return new HistoryLimits(versions, ageMs, keepsDeleted, budget, isOn);
     }
 
     /**
@@ -46,7 +53,7 @@ public record HistoryLimits(
      */
     public HistoryLimits droppingOnlyBefore(long oldMs, ConfigCommand command) {
         long neededMs = timestamps(command).max().orElse(FOREVER_MS) - oldMs;
-        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted, budget);
+        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted, budget, isByNamespace);
     }
 
     private static LongStream timestamps(ConfigCommand command) {

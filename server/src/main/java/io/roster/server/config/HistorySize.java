@@ -17,6 +17,10 @@ public record HistorySize(long memory, long disk) {
 
     private static final long VERSION = 200;
     private static final long CHARACTER = 2;
+    private static final long ENTRY = 150;
+    private static final long OWNERSHIP = 400;
+    private static final long ROLLOUT = 2_000;
+    private static final long CLIENT = 400;
 
     /** The size of one configuration's versions, the newest first. */
     static HistorySize of(List<ConfigVersion> history) {
@@ -37,6 +41,19 @@ public record HistorySize(long memory, long disk) {
             }
         }
         return new HistorySize(memory, disk);
+    }
+
+    /** The size of an entry that can be dropped as a whole. {@link ConfigMemory} is finer, and may change. */
+    static HistorySize ofWhole(ConfigEntry entry) {
+        long bytes = ENTRY + CHARACTER * entry.key().dataId().length() + (entry.ownership() == null ? 0 : OWNERSHIP);
+        Rollout rollout = entry.rollout();
+        if (rollout != null) {
+            bytes += ROLLOUT
+                    + CLIENT
+                            * (rollout.progress().places().size()
+                                    + rollout.progress().failures().size());
+        }
+        return of(entry.history()).plus(1, new HistorySize(bytes, bytes));
     }
 
     /** A hash table with linear probing, because a HashSet would allocate for each version at each publish. */
@@ -73,7 +90,7 @@ public record HistorySize(long memory, long disk) {
     }
 
     /** Adds a size or, with the sign -1, subtracts it. */
-    HistorySize plus(int sign, HistorySize other) {
+    public HistorySize plus(int sign, HistorySize other) {
         return new HistorySize(memory + sign * other.memory, disk + sign * other.disk);
     }
 

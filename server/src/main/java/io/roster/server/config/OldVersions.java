@@ -4,22 +4,19 @@ package io.roster.server.config;
 
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the versions that are not {@linkplain ProtectedVersions protected}, and drops them beyond a budget: the oldest
- * ones of the largest history first. The choice depends only on the entries, so it is the same after a snapshot was
- * restored. Changed under the monitor of its {@link ConfigState}; any thread reads the numbers.
+ * Counts what the history budget can drop, and drops it: the versions that are not {@linkplain ProtectedVersions
+ * protected}, and the rest of each deleted configuration. The choice depends only on the entries, so it is the same after
+ * a snapshot was restored. Changed under the monitor of its {@link ConfigState}; any thread reads the numbers.
  */
 public final class OldVersions {
 
@@ -28,34 +25,28 @@ public final class OldVersions {
 
     private final Map<ConfigKey, ConfigEntry> entries;
 
-    /** The configurations that have old versions. */
-    private final Map<ConfigKey, Ranked> counted = new HashMap<>();
+    /** The configurations of which anything can be dropped. */
+    private final Map<ConfigKey, Droppable> counted = new HashMap<>();
 
-    private final NavigableSet<Ranked> byMemory = ranking(HistorySize::memory);
-    private final NavigableSet<Ranked> byDisk = ranking(HistorySize::disk);
+    /** Most servers never exceed a budget, so each ranking exists only from its first use. */
+    private @Nullable NamespaceRanking namespaces;
 
-    /** Most servers never exceed a budget, so the rankings stay empty until then. */
-    private boolean isRanked;
+    /** For the commands of release 0.7. */
+    private @Nullable SizeRanking<ConfigKey> histories;
 
     private volatile HistorySize size = HistorySize.ZERO;
+    private volatile HistorySize deletedSize = HistorySize.ZERO;
     private volatile HistorySize protectedSize = HistorySize.ZERO;
-    private volatile Drops drops = Drops.NONE;
+    private HistoryLosses losses = new HistoryLosses();
 
-    /** How many versions were dropped early since this state was loaded, by the part of the budget that was exceeded. */
-    public record Drops(long forMemory, long forDisk) {
-
-        public static final Drops NONE = new Drops(0, 0);
-    }
-
-    private record Ranked(ConfigKey key, HistorySize size) {}
+    /**
+     * @param revision that of its latest change
+     * @param deleted what is left without the old versions; zero unless the configuration is gone
+     */
+    record Droppable(ConfigKey key, long revision, HistorySize old, HistorySize deleted) {}
 
     OldVersions(Map<ConfigKey, ConfigEntry> entries) {
         this.entries = entries;
-    }
-
-    private static NavigableSet<Ranked> ranking(ToLongFunction<HistorySize> bytes) {
-        return new TreeSet<>(Comparator.comparingLong((Ranked each) -> bytes.applyAsLong(each.size()))
-                .thenComparing(Ranked::key));
     }
 
     /** What dropping all old versions would free. */
@@ -63,13 +54,26 @@ public final class OldVersions {
         return size;
     }
 
+    /** What dropping all deleted configurations would free after that. */
+    public HistorySize deletedSize() {
+        return deletedSize;
+    }
+
     /** What would remain. The memory includes rules and rollouts, but no reservations. */
     public HistorySize protectedSize() {
         return protectedSize;
     }
 
-    public Drops drops() {
-        return drops;
+    /** What a command with this rule can drop; see {@link HistoryLimits#isByNamespace}. */
+    public HistorySize droppable(boolean isByNamespace) {
+        return isByNamespace ? size().plus(1, deletedSize()) : size();
+    }
+
+    /** What was dropped since the last call. */
+    HistoryLosses takeLosses() {
+        HistoryLosses taken = losses;
+        losses = new HistoryLosses();
+        return taken;
     }
 
     /**
@@ -78,54 +82,79 @@ public final class OldVersions {
      * @param kept the entry with only its protected versions
      */
     void count(ConfigEntry entry, ConfigEntry kept, int sign) {
-        HistorySize ofKept = HistorySize.of(kept.history());
-        protectedSize = protectedSize().plus(sign, new HistorySize(ConfigMemory.of(kept), ofKept.disk()));
-        if (kept.history().size() == entry.history().size()) {
-            return;
+        if (!entry.isGone()) {
+            protectedSize = protectedSize()
+                    .plus(
+                            sign,
+                            new HistorySize(
+                                    ConfigMemory.of(kept),
+                                    HistorySize.of(kept.history()).disk()));
+            if (kept.history().size() == entry.history().size()) {
+                return;
+            }
         }
-        Ranked old = sign < 0
+        Droppable config = sign < 0
                 ? Objects.requireNonNull(counted.remove(entry.key()))
-                : counted.computeIfAbsent(
-                        entry.key(),
-                        key -> new Ranked(key, HistorySize.of(entry.history()).plus(-1, ofKept)));
-        size = size().plus(sign, old.size());
-        if (isRanked) {
-            rank(old, sign);
+                : counted.computeIfAbsent(entry.key(), key -> droppable(entry, kept));
+        size = size().plus(sign, config.old());
+        deletedSize = deletedSize().plus(sign, config.deleted());
+        if (namespaces != null) {
+            namespaces.add(config, sign);
+        }
+        if (histories != null) {
+            histories.add(config.key(), sign, config.old());
         }
     }
 
-    private void rank(Ranked old, int sign) {
-        if (sign < 0) {
-            byMemory.remove(old);
-            byDisk.remove(old);
-        } else {
-            byMemory.add(old);
-            byDisk.add(old);
+    private static Droppable droppable(ConfigEntry entry, ConfigEntry kept) {
+        return new Droppable(
+                entry.key(),
+                entry.history().get(0).revision(),
+                HistorySize.of(entry.history()).plus(-1, HistorySize.of(kept.history())),
+                entry.isGone() ? HistorySize.ofWhole(kept) : HistorySize.ZERO);
+    }
+
+    /**
+     * @param replace stores and counts a shortened entry
+     * @param forget removes a deleted configuration
+     */
+    void dropBeyond(
+            HistorySize budget, boolean isByNamespace, Consumer<ConfigEntry> replace, Consumer<ConfigEntry> forget) {
+        for (HistorySize left = droppable(isByNamespace);
+                left.exceeds(budget) && !left.equals(HistorySize.ZERO);
+                left = droppable(isByNamespace)) {
+            boolean isForDisk = left.disk() > budget.disk();
+            ConfigKey key =
+                    isByNamespace ? namespaces().next(isForDisk) : histories().largest(isForDisk);
+            ConfigEntry chosen = Objects.requireNonNull(entries.get(key));
+            ConfigEntry shorter = withoutOldest(chosen);
+            int dropped = chosen.history().size() - shorter.history().size();
+            if (dropped > 0) {
+                replace.accept(shorter);
+            } else {
+                forget.accept(chosen);
+            }
+            losses.add(key, dropped, dropped > 0 ? 0 : 1, isForDisk);
         }
     }
 
-    /** @param replace stores and counts a shortened entry */
-    void dropBeyond(HistorySize budget, Consumer<ConfigEntry> replace) {
-        while (size.exceeds(budget) && !counted.isEmpty()) {
-            rankOnce();
-            boolean isForDisk = size.disk() > budget.disk();
-            ConfigEntry largest = Objects.requireNonNull(
-                    entries.get((isForDisk ? byDisk : byMemory).last().key()));
-            ConfigEntry shorter = withoutOldest(largest);
-            replace.accept(shorter);
-            int dropped = largest.history().size() - shorter.history().size();
-            Drops before = drops;
-            drops = isForDisk
-                    ? new Drops(before.forMemory(), before.forDisk() + dropped)
-                    : new Drops(before.forMemory() + dropped, before.forDisk());
+    private NamespaceRanking namespaces() {
+        if (namespaces == null) {
+            NamespaceRanking all = new NamespaceRanking();
+            counted.values().forEach(each -> all.add(each, 1));
+            namespaces = all;
+            histories = null;
         }
+        return namespaces;
     }
 
-    private void rankOnce() {
-        if (!isRanked) {
-            isRanked = true;
-            counted.values().forEach(each -> rank(each, 1));
+    private SizeRanking<ConfigKey> histories() {
+        if (histories == null) {
+            SizeRanking<ConfigKey> all = new SizeRanking<>();
+            counted.values().forEach(each -> all.add(each.key(), 1, each.old()));
+            histories = all;
         }
+        return histories;
     }
 
     private static ConfigEntry withoutOldest(ConfigEntry entry) {

@@ -12,7 +12,8 @@ import java.util.List;
  * <ul>
  *   <li>The latest change, and the versions in force.
  *   <li>The last stable version with other content, which a rollback restores.
- *   <li>The deletion and the last content of a deleted configuration.
+ *   <li>The deletion and the last content of a deleted configuration. If nothing of it is in force, the budget may
+ *       still drop it as a whole, and it counts toward no quota.
  *   <li>The last rollout, and all since the last publish: an apply must not repeat one that has failed.
  * </ul>
  */

@@ -14,7 +14,10 @@ public record ReturningListeners(ConfigStore store, ReadIndex readIndex) {
     /** Whether a configuration of which this server has no trace counts as removed. */
     public boolean isAbsenceRemoval() {
         ConfigState state = store.configs();
-        return !store.hasStartedEmpty() || RevisionRanges.isRestored(state.revision()) || state.hasInherited();
+        return !store.hasStartedEmpty()
+                || RevisionRanges.isRestored(state.revision())
+                || state.hasInherited()
+                || state.forgottenRevision() > 0;
     }
 
     /**

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the history budget drops, and what it never drops. */
+/** What no history budget drops, and the rule by which the commands of release 0.7 drop the rest. */
 class OldVersionsTest {
 
     private static final HistoryLimits UNLIMITED = HistoryLimits.DEFAULT.keepingDeleted();
@@ -52,7 +52,7 @@ class OldVersionsTest {
         publish("large", "a".repeat(5_000), "b", "c", "d");
 
         drop(configs.oldVersions().size());
-        assertThat(configs.oldVersions().drops()).isEqualTo(OldVersions.Drops.NONE);
+        assertThat(configs.takeLosses().isEmpty()).isTrue();
 
         drop(new HistorySize(1_200, Long.MAX_VALUE));
         assertThat(revisions("long")).containsExactly(9L, 8L, 7L, 6L, 5L);
@@ -60,7 +60,7 @@ class OldVersionsTest {
         drop(new HistorySize(Long.MAX_VALUE, 5_000));
         assertThat(revisions("large")).containsExactly(13L, 12L, 11L);
         assertThat(revisions("small")).hasSize(3);
-        assertThat(configs.oldVersions().drops()).isEqualTo(new OldVersions.Drops(1, 1));
+        assertThat(configs.takeLosses()).hasToString("group G of namespace public: 2 old versions");
     }
 
     @Test
@@ -142,8 +142,7 @@ class OldVersionsTest {
             assertThat(restored.all().stream().map(ConfigEntry::history).toList())
                     .isEqualTo(configs.all().stream().map(ConfigEntry::history).toList());
         }
-        assertThat(configs.oldVersions().drops().forMemory()).isPositive();
-        assertThat(configs.oldVersions().drops().forDisk()).isPositive();
+        assertThat(configs.takeLosses().isForMemory()).isTrue();
     }
 
     private void drop(HistorySize budget) {

@@ -102,7 +102,10 @@ public final class ConfigMapper {
         StoredConfigCommand.Builder stored = stored(command).toBuilder();
         HistorySize budget = limits.budget();
         if (budget != null) {
-            stored.getBudgetBuilder().setMemory(budget.memory()).setDisk(budget.disk());
+            stored.getBudgetBuilder()
+                    .setMemory(budget.memory())
+                    .setDisk(budget.disk())
+                    .setByNamespace(limits.isByNamespace());
         }
         return stored.setMaxVersions(limits.versions())
                 .setMaxAgeMs(limits.ageMs())
@@ -117,7 +120,12 @@ public final class ConfigMapper {
                 : null;
         return stored.getMaxVersions() == 0
                 ? HistoryLimits.DEFAULT
-                : new HistoryLimits(stored.getMaxVersions(), stored.getMaxAgeMs(), stored.getKeepsDeleted(), budget);
+                : new HistoryLimits(
+                        stored.getMaxVersions(),
+                        stored.getMaxAgeMs(),
+                        stored.getKeepsDeleted(),
+                        budget,
+                        stored.getBudget().getByNamespace());
     }
 
     private static StoredConfigCommand stored(ConfigCommand command) {

@@ -69,8 +69,8 @@ public interface CommandLog extends AutoCloseable {
         return view().clusterVersion();
     }
 
-    /** The last {@link Applier#diskCapacity} of each other member; {@code Long.MAX_VALUE} if it is unknown. */
-    default List<Long> otherDiskCapacities() {
+    /** The last {@link Applier#diskCapacity} of each other member, or {@link DiskCapacity#UNKNOWN}. */
+    default List<DiskCapacity> otherDiskCapacities() {
         return List.of();
     }
 
@@ -153,9 +153,9 @@ public interface CommandLog extends AutoCloseable {
             return false;
         }
 
-        /** The disk space that this server's durable data has or can still get; 0 if it is unknown. Any thread. */
-        default long diskCapacity() {
-            return 0;
+        /** That of this server; 0 if it is unknown. Any thread. */
+        default DiskCapacity diskCapacity() {
+            return new DiskCapacity(0, 0);
         }
 
         /** A digest of the effect of all commands until now. Called between two commands. */
@@ -187,6 +187,24 @@ public interface CommandLog extends AutoCloseable {
 
         public UnreachableException(String message) {
             super(message);
+        }
+    }
+
+    /** The log could not be opened for writing, and its disk is full. */
+    final class DiskFullException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient Opener reader;
+
+        public DiskFullException(String message, Opener reader) {
+            super(message);
+            this.reader = reader;
+        }
+
+        /** Opens the log without writing to it. That log rejects all commands. */
+        Opener reader() {
+            return reader;
         }
     }
 

@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
- * Measures the disk of a data directory. Its capacity is the free space together with the files of the durable data,
- * so only other files change it. One thread at a time measures; any thread reads the capacity.
+ * Measures the disk of a data directory. Its capacity is the free space together with the files of the durable data
+ * and the backups of upgrades, so only other files change it. One thread at a time measures; any thread reads the capacity.
  */
 final class DataDisk {
 
@@ -39,15 +42,28 @@ final class DataDisk {
     /** Counting the files takes at most one part in this many of the time. */
     private static final int COUNTING_PARTS = 50;
 
+    /** Other files must stay for this long, and up to a minute more, before they cost history. */
+    private static final int PATIENCE_MINUTES = 5;
+
+    /** What {@link UpgradeBackup} and the saved state leave in the data directory. */
+    private static final List<String> UPGRADE_BACKUPS =
+            List.of(UpgradeBackup.BACKUP, UpgradeBackup.PREVIOUS, "registry.before-upgrade");
+
     private final Path data;
     private final LongSupplier free;
 
     private volatile long capacity;
+    /** The highest capacity of each of the last minutes, as a ring. */
+    private final AtomicLongArray peaks = new AtomicLongArray(PATIENCE_MINUTES + 1);
+
+    private long seconds;
     private long countedAtFree = -STEP_BYTES;
     private long nextCountNs = System.nanoTime();
 
     DataDisk(Path data) {
         this(data, () -> freeIn(data));
+        // The other files may have come just before the start.
+        peaks.set(0, data.toFile().getTotalSpace());
     }
 
     DataDisk(Path data, LongSupplier free) {
@@ -70,6 +86,23 @@ final class DataDisk {
         return capacity;
     }
 
+    DiskCapacity capacities() {
+        return new DiskCapacity(
+                capacity(),
+                IntStream.range(0, peaks.length()).mapToLong(peaks::get).reduce(0, Math::max));
+    }
+
+    /** Called once a second, by the thread that measures. */
+    void onSecond() {
+        if (++seconds % 60 == 0) {
+            peaks.set(minute(), capacity());
+        }
+    }
+
+    private int minute() {
+        return (int) (seconds / 60 % peaks.length());
+    }
+
     /** Updates the capacity, and returns the free space. */
     long measure(long dataBytes) {
         long before = free.getAsLong();
@@ -79,7 +112,10 @@ final class DataDisk {
             countedAtFree = -STEP_BYTES;
         } else if (Math.abs(before - countedAtFree) >= STEP_BYTES && startNs - nextCountNs >= 0) {
             long own = sizeOf(DurableStore.directoryIn(data).toFile())
-                    + sizeOf(data.resolve(DurableStore.CONTENTS).toFile());
+                    + sizeOf(data.resolve(DurableStore.CONTENTS).toFile())
+                    + UPGRADE_BACKUPS.stream()
+                            .mapToLong(name -> sizeOf(data.resolve(name).toFile()))
+                            .sum();
             // A file that is written or deleted meanwhile must not make the disk look smaller.
             capacity = own + Math.max(before, free.getAsLong());
             countedAtFree = before;
@@ -87,6 +123,7 @@ final class DataDisk {
         } else {
             capacity = Math.max(capacity(), before);
         }
+        peaks.accumulateAndGet(minute(), capacity(), Math::max);
         return before;
     }
 

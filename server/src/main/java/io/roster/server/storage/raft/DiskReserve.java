@@ -143,17 +143,21 @@ final class DiskReserve {
 
     /** Begins to free space before publishes must wait, also for those that other members write. */
     synchronized void onSecond() {
+        disk.onSecond();
+        var unused = measure();
+        budget.onSecond();
         cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
         problem = shortage(PUBLISH_BYTES);
-        budget.onSecond();
     }
 
     /** Returns why there is no room for these bytes; empty if there is. */
     private synchronized String makeRoom(long bytes) {
         cleanUp(bytes);
-        long missing = bytes - measure().here();
-        if (missing > 0) {
-            budget.whileFreeing(missing, () -> cleanUp(bytes));
+        // The estimate of what a version frees may be too high, so this goes on for as long as it drops something.
+        long before = Long.MAX_VALUE;
+        while (!fits(bytes) && budget.droppable().disk() < before) {
+            before = budget.droppable().disk();
+            budget.whileFreeing(bytes - measure().here(), () -> cleanUp(bytes));
         }
         return shortage(bytes);
     }
@@ -240,21 +244,24 @@ final class DiskReserve {
         long free = disk.measure(data);
 
         CommandLog open = commands.lastOpened();
-        List<Long> others = open == null ? List.of() : open.otherDiskCapacities();
-        budget.onDiskMeasured(DataDisk.softLimit(others.stream().reduce(disk.capacity(), Math::min)) - serviceBytes());
-
+        List<DiskCapacity> others = open == null ? List.of() : open.otherDiskCapacities();
+        DiskCapacity smallest = others.stream().reduce(disk.capacities(), DiskCapacity::min);
+        long ofOthers = DataDisk.hardLimit(ofQuorum(others)) - serviceBytes();
+        // History must give way at once where a quorum could no longer write a snapshot.
+        budget.onDiskMeasured(new DiskCapacity(
+                DataDisk.softLimit(smallest.now()) - serviceBytes(),
+                Math.min(ofOthers, DataDisk.softLimit(smallest.recent()) - serviceBytes())));
         long here = (free - unwritten - data - DataDisk.reserve(disk.capacity())) / COPIES;
-        long ofQuorum = DataDisk.hardLimit(ofQuorum(others))
-                - serviceBytes()
-                - configs.oldVersions().protectedSize().disk();
+        long ofQuorum = ofOthers - budget.kept().disk();
         admissible = done + Math.min(here, ofQuorum);
         long onTheirWay = admitted.get() - done;
         return new Room(free, here - onTheirWay, ofQuorum - onTheirWay);
     }
 
     /** The capacity that enough others have for a quorum with this server. A minority's full disks stop no publish. */
-    private static long ofQuorum(List<Long> others) {
+    private static long ofQuorum(List<DiskCapacity> others) {
         return others.stream()
+                .map(DiskCapacity::now)
                 .sorted(Comparator.reverseOrder())
                 .limit((others.size() + 1) / 2)
                 .reduce(Long.MAX_VALUE, Math::min);
@@ -265,7 +272,7 @@ final class DiskReserve {
         OldVersions versions = applier.state().configs().oldVersions();
         return serviceBytes()
                 + versions.protectedSize().disk()
-                + versions.size().disk();
+                + versions.droppable(true).disk();
     }
 
     private long serviceBytes() {

@@ -2,14 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import io.roster.server.config.ConfigState;
+import io.roster.proto.storage.v1.StoredHistoryBudget;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistoryLosses;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.OldVersions;
 import io.roster.server.outcome.Problem;
+import io.roster.server.storage.format.FormatVersions;
+import io.roster.server.text.Loggers;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Gives the commands of this server their budget for {@link OldVersions}: what the other data leaves of its memory for
@@ -17,36 +22,63 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryBudget {
 
+    private static final Logger log = Loggers.of(HistoryBudget.class);
+
     /** If other files fill a disk, dropping less than this would gain little, so only a waiting publish does it. */
     private static final long MIN_DISK_BYTES = 4L << 20;
 
     private static final int SHOWN_SECONDS = 3_600;
+    private static final int LOG_EVERY_SECONDS = 60;
+
+    private static final int BY_NAMESPACE_VERSION = FormatVersions.KNOWN.of(
+            StoredHistoryBudget.getDescriptor().findFieldByNumber(StoredHistoryBudget.BY_NAMESPACE_FIELD_NUMBER));
 
     private final @Nullable HistorySize configured;
     private final Supplier<DurableState> state;
+    private final IntSupplier clusterVersion;
 
     /** What the smallest disk has for configurations. */
-    private volatile long diskBytes = Long.MAX_VALUE;
+    private volatile DiskCapacity disk = DiskCapacity.UNKNOWN;
 
     /** Lowers the budget while a publish waits for the space of old versions. */
     private volatile long maxDiskBytes = Long.MAX_VALUE;
 
     private volatile String problem = "";
-    private OldVersions.Drops seen = OldVersions.Drops.NONE;
-    private long quietSeconds;
 
-    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state) {
+    /** The losses since the last quiet hour, and those of them that are not in the server's log yet. */
+    private HistoryLosses shown = new HistoryLosses();
+
+    private HistoryLosses unlogged = new HistoryLosses();
+    private long quietSeconds;
+    private long secondsUntilLog;
+    private boolean hasWarned;
+
+    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state, IntSupplier clusterVersion) {
         this.configured = configured;
         this.state = state;
+        this.clusterVersion = clusterVersion;
     }
 
-    void onDiskMeasured(long forConfigs) {
-        diskBytes = forConfigs;
+    void onDiskMeasured(DiskCapacity forConfigs) {
+        disk = forConfigs;
     }
 
-    /** Runs a task with a budget that frees these bytes, or does nothing if the old versions are too small for that. */
+    /** What a command of this server can drop. */
+    HistorySize droppable() {
+        return versions().droppable(isByNamespace());
+    }
+
+    /** What it cannot. */
+    HistorySize kept() {
+        OldVersions versions = versions();
+        return isByNamespace()
+                ? versions.protectedSize()
+                : versions.protectedSize().plus(1, versions.deletedSize());
+    }
+
+    /** Runs a task with a budget that frees these bytes, or does nothing if the whole history is too small for that. */
     void whileFreeing(long bytes, Runnable task) {
-        long left = state.get().configs().oldVersions().size().disk() - bytes;
+        long left = droppable().disk() - bytes;
         if (left >= 0) {
             maxDiskBytes = left;
             try {
@@ -62,51 +94,82 @@ final class HistoryBudget {
      * its effect does.
      */
     HistoryLimits addTo(HistoryLimits limits) {
-        ConfigState configs = state.get().configs();
-        HistorySize budget = of(configs);
-        if (configured == null
-                && !configs.oldVersions().size().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
+        HistorySize budget = of(disk.recent());
+        if (configured == null && !droppable().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
             return limits;
         }
-        return limits.withBudget(budget);
+        return limits.withBudget(budget).byNamespace(isByNamespace());
     }
 
     /** Whether any command about configurations would drop versions now. */
     boolean isExceeded() {
-        ConfigState configs = state.get().configs();
-        return configs.oldVersions().size().exceeds(of(configs));
+        return droppable().exceeds(of(disk.recent()));
     }
 
-    private HistorySize of(ConfigState configs) {
-        long memory = Math.max(
-                0,
-                configs.memory().max() - configs.oldVersions().protectedSize().memory());
-        long spare = diskBytes - configs.oldVersions().protectedSize().disk();
-        long disk = Math.min(maxDiskBytes, Math.max(MIN_DISK_BYTES, spare));
+    private boolean isByNamespace() {
+        return clusterVersion.getAsInt() >= BY_NAMESPACE_VERSION;
+    }
+
+    private OldVersions versions() {
+        return state.get().configs().oldVersions();
+    }
+
+    private HistorySize of(long diskBytes) {
+        HistorySize kept = kept();
+        long memory = Math.max(0, state.get().configs().memory().max() - kept.memory());
+        long onDisk = Math.min(maxDiskBytes, Math.max(MIN_DISK_BYTES, diskBytes - kept.disk()));
         return configured == null
-                ? new HistorySize(memory, disk)
-                : new HistorySize(Math.min(memory, configured.memory()), Math.min(disk, configured.disk()));
+                ? new HistorySize(memory, onDisk)
+                : new HistorySize(Math.min(memory, configured.memory()), Math.min(onDisk, configured.disk()));
     }
 
     void onSecond() {
-        ConfigState configs = state.get().configs();
-        OldVersions.Drops drops = configs.oldVersions().drops();
-        if (drops.forMemory() > seen.forMemory()) {
-            report("the memory that max-held-bytes allows");
-        } else if (drops.forDisk() > seen.forDisk()) {
-            report(
-                    configured != null && configured.disk() == of(configs).disk()
-                            ? "config-history-bytes"
-                            : "its share of the smallest data disk");
-        } else if (++quietSeconds >= SHOWN_SECONDS) {
-            problem = "";
+        HistoryLosses losses = state.get().configs().takeLosses();
+        if (!losses.isEmpty()) {
+            quietSeconds = 0;
+            shown.add(losses);
+            unlogged.add(losses);
+        } else if (++quietSeconds == SHOWN_SECONDS) {
+            shown = new HistoryLosses();
         }
-        seen = drops;
+        if (--secondsUntilLog <= 0 && !unlogged.isEmpty()) {
+            log.warn(
+                    "the history of configurations has used up {}; dropped in {}",
+                    limit(unlogged.isForMemory()),
+                    unlogged);
+            unlogged = new HistoryLosses();
+            secondsUntilLog = LOG_EVERY_SECONDS;
+        }
+        if (shown.isEmpty()) {
+            warnBeforeDrops();
+        } else if (!losses.isEmpty()) {
+            problem =
+                    "in the last hour, the history has used up " + limit(shown.isForMemory()) + "; dropped in " + shown;
+        }
     }
 
-    private void report(String limit) {
-        problem = "in the last hour, the history has used up " + limit;
-        quietSeconds = 0;
+    /** Other files count at once here, so that an operator can remove them before they cost history. */
+    private void warnBeforeDrops() {
+        HistorySize budget = of(disk.now());
+        HistorySize history = droppable();
+        boolean isOver = history.exceeds(budget);
+        problem = isOver
+                ? "the history exceeds " + limit(history.disk() <= budget.disk())
+                        + "; nothing was dropped yet, but a later change will shorten it"
+                : "";
+        if (isOver && !hasWarned) {
+            log.warn("{}", problem);
+        }
+        hasWarned = isOver;
+    }
+
+    private String limit(boolean isMemory) {
+        HistorySize budget = of(disk.now());
+        if (configured != null
+                && (isMemory ? configured.memory() == budget.memory() : configured.disk() == budget.disk())) {
+            return "config-history-bytes";
+        }
+        return isMemory ? "the memory that max-held-bytes allows" : "its share of the smallest data disk";
     }
 
     Stream<Problem> problems() {

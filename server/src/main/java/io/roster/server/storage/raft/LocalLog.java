@@ -233,7 +233,7 @@ public final class LocalLog {
     CommandLog open() throws IOException {
         noteIfDiscarded();
         try {
-            CommandLog opened = applier.open(opener, directory);
+            CommandLog opened = openAtLeastForReads();
             if (isOnDisk && !isUnused()) {
                 earlier.onData();
                 earlier.refresh();
@@ -242,6 +242,16 @@ public final class LocalLog {
             return opened;
         } finally {
             noteIfDiscarded();
+        }
+    }
+
+    private CommandLog openAtLeastForReads() throws IOException {
+        try {
+            return applier.open(opener, directory);
+        } catch (CommandLog.DiskFullException full) {
+            CommandLog readOnly = applier.open(full.reader(), directory);
+            log.error("durable data can only be read until there is room: {}", full.getMessage());
+            return readOnly;
         }
     }
 

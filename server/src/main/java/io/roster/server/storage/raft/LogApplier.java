@@ -102,8 +102,8 @@ final class LogApplier implements CommandLog.Applier {
     }
 
     @Override
-    public long diskCapacity() {
-        return disk.capacity();
+    public DiskCapacity diskCapacity() {
+        return disk.capacities();
     }
 
     CompletableFuture<Long> drainRevision() {
@@ -131,6 +131,8 @@ final class LogApplier implements CommandLog.Applier {
     /** Makes a state visible that replaces the present one. */
     private synchronized void show(DurableState next) {
         DurableState before = state;
+        // What a replay has dropped again was reported when it happened.
+        var unused = next.configs().takeLosses();
         // In this order: a snapshot may be saved at any time.
         state = next;
         isLoaded = true;

@@ -156,6 +156,12 @@ final class ReopeningLog implements AutoCloseable {
         return log == null ? DurableLogView.CLOSED.with(problem, 0) : log.view();
     }
 
+    /** See {@link CommandLog#clusterVersion}; 0 while the log is not open. */
+    int clusterVersion() {
+        CommandLog log = lastOpened();
+        return log == null ? 0 : log.clusterVersion();
+    }
+
     /** See {@link CommandLog#problems}. */
     Stream<Problem> problems() {
         CommandLog log = lastOpened();

@@ -20,7 +20,9 @@ public final class UpgradeBackup {
     private static final Logger log = Loggers.of(UpgradeBackup.class);
 
     /** The backup in the data directory. The next version renames it. */
-    private static final String BACKUP = "before-upgrade.backup";
+    static final String BACKUP = "before-upgrade.backup";
+
+    static final String PREVIOUS = BACKUP + ".previous";
 
     /** The version that has opened the log last. Servers that do not know this file leave it out when they restore data. */
     private static final String OPENED_BY = "opened-by";
@@ -82,7 +84,7 @@ public final class UpgradeBackup {
     private void write(Path backup) throws IOException {
         // Under its name, the former backup would pass for the new one if that cannot be written.
         if (Files.exists(backup)) {
-            Files.move(backup, backup.resolveSibling(BACKUP + ".previous"), StandardCopyOption.REPLACE_EXISTING);
+            Files.move(backup, backup.resolveSibling(PREVIOUS), StandardCopyOption.REPLACE_EXISTING);
         }
         try {
             String content = files.backUp(data, backup);

@@ -15,7 +15,9 @@ import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.model.Budget;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.fixture.server.Site;
 import io.roster.server.outcome.Problem;
+import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,7 @@ class HistoryBudgetTest {
 
     private volatile long diskSize = 1L << 40;
     private volatile List<Long> otherDisks = List.of();
+    private volatile int clusterVersion = FormatVersions.KNOWN.newest();
     private @Nullable DurableStore opened;
     private volatile @Nullable CommandLog log;
 
@@ -96,7 +100,10 @@ class HistoryBudgetTest {
 
         Objects.requireNonNull(log).dropReplacedFiles();
         diskSize = used() + 3 * MIB;
-        assertThat(problemsAfter(1)).extracting(Problem::kind).containsExactly(Problem.Kind.CONFIG_HISTORY);
+        assertThat(problemsAfter(300).toString()).contains("nothing was dropped yet");
+        assertThat(versions("a")).as("the other files may go again").isEqualTo(20);
+
+        assertThat(problemsAfter(62)).singleElement().asString().contains("dropped in group G of namespace public");
         assertThat(used()).isLessThan(diskSize - 10 * MIB);
 
         publish("a", MIB);
@@ -144,6 +151,104 @@ class HistoryBudgetTest {
         publish("b", MIB);
 
         assertThat(versions("a")).isBetween(2, 4);
+    }
+
+    @Test
+    void deletedConfigurationsUseUpNeitherTheMemoryNorAQuota() throws IOException {
+        open(20_000, (directory, applier) -> new MemberLog(applier));
+        IntStream.range(0, 5).forEach(i -> publish("prod/orders", 3));
+
+        for (int i = 0; i < 500; i++) {
+            publish("test/build-" + i, 3);
+            delete("test/build-" + i);
+        }
+
+        assertThat(store().configs().heldBytes()).isBetween(18_000L, 21_000L);
+        assertThat(versions("prod/orders")).isEqualTo(5);
+        assertThat(versions("test/build-499")).isEqualTo(2);
+        assertThat(problemsAfter(1).toString())
+                .containsPattern("namespace test: \\d+ deleted")
+                .doesNotContain("prod");
+    }
+
+    @Test
+    void aClusterThatDeletionsHaveBlockedRecoversWhenItsLastMemberIsUpgraded() throws IOException {
+        clusterVersion = FormatVersions.OLDEST_MEMBER;
+        otherDisks = List.of(32L * MIB, 32L * MIB);
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        assertThatThrownBy(() -> IntStream.range(0, 20).forEach(i -> {
+                    publish("test/build-" + i, MIB);
+                    delete("test/build-" + i);
+                }))
+                .hasMessageContaining("other members are full");
+        assertThat(versions("test/build-0")).isEqualTo(2);
+
+        clusterVersion = FormatVersions.KNOWN.newest();
+        publish("prod/orders", MIB);
+
+        assertThat(store().configs().find(key("test/build-0"))).isNull();
+    }
+
+    @Test
+    void theBackupsOfUpgradesDoNotLowerTheBudget() throws IOException {
+        diskSize = 64 * MIB;
+        for (String name :
+                List.of("before-upgrade.backup", "before-upgrade.backup.previous", "registry.before-upgrade")) {
+            Files.write(folder.resolve(name), new byte[6 * MIB]);
+        }
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+
+        IntStream.range(0, 10).forEach(i -> publish("a", MIB));
+
+        assertThat(problemsAfter(400)).isEmpty();
+        assertThat(versions("a")).isEqualTo(10);
+    }
+
+    @Test
+    void aFileThatGoesAgainCostsNoHistory() throws IOException {
+        diskSize = 100 * MIB;
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        IntStream.range(0, 12).forEach(i -> publish("a", MIB));
+        store().configs().contents().close();
+
+        Path other = Files.write(folder.resolve("other"), new byte[55 * MIB]);
+        Site.eventually(() -> assertThat(problemsAfter(1).toString()).contains("nothing was dropped yet"));
+        publish("b", 3);
+        Files.delete(other);
+
+        Site.eventually(() -> assertThat(problemsAfter(1)).isEmpty());
+        assertThat(versions("a")).isEqualTo(12);
+    }
+
+    /** What is in force takes at most 4 MiB, and other files leave at least 28. */
+    @Test
+    @Tag("server")
+    void noPublishFailsWhileNeighborsPublishAndDeleteAndOtherFilesComeAndGo() throws IOException {
+        Random random = new Random(7);
+        diskSize = 48 * MIB;
+        open(MIB, RatisLog::open);
+        IntStream.range(0, 6).forEach(i -> publish("prod/orders", 2_000));
+
+        for (int i = 0; i < 400; i++) {
+            int length = 1 + random.nextInt(MIB / 2);
+            if (random.nextBoolean()) {
+                publish("n" + random.nextInt(4) + "/busy", length);
+            } else {
+                String name = "n" + random.nextInt(4) + "/build-" + i;
+                publish(name, length);
+                delete(name);
+            }
+            if (i % 40 == 0) {
+                diskSize = Math.max(used() + 12 * MIB, (28L + random.nextInt(30)) * MIB);
+                problemsAfter(random.nextInt(200));
+            }
+            assertThat(used()).as("step %d", i).isLessThan(diskSize);
+        }
+
+        assertThat(versions("prod/orders")).isEqualTo(6);
+        assertThat(problemsAfter(1).toString())
+                .contains("deleted configurations")
+                .doesNotContain("prod");
     }
 
     @Test
@@ -204,6 +309,11 @@ class HistoryBudgetTest {
                 .join();
     }
 
+    private void delete(String name) {
+        store().execute(new ConfigCommand.Remove(key(name), "", ConfigCommand.Condition.NONE, change()))
+                .join();
+    }
+
     private int versions(String name) {
         return history(name).size();
     }
@@ -217,7 +327,8 @@ class HistoryBudgetTest {
     }
 
     private static ConfigKey key(String name) {
-        return new ConfigKey("public", "G", name);
+        int slash = name.indexOf('/');
+        return new ConfigKey(slash < 0 ? "public" : name.substring(0, slash), "G", name.substring(slash + 1));
     }
 
     /** A log in memory, for which the test says what the other members report. */
@@ -235,8 +346,15 @@ class HistoryBudgetTest {
         }
 
         @Override
-        public List<Long> otherDiskCapacities() {
-            return otherDisks;
+        public List<DiskCapacity> otherDiskCapacities() {
+            return otherDisks.stream()
+                    .map(bytes -> new DiskCapacity(bytes, bytes))
+                    .toList();
+        }
+
+        @Override
+        public int clusterVersion() {
+            return clusterVersion;
         }
 
         @Override

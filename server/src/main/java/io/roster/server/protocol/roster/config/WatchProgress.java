@@ -76,7 +76,11 @@ final class WatchProgress {
         long reported = listeningClients.reported();
         revision = reported == 0 ? store.configs().revision() : reported;
         boolean isForeign = from.isForeignTo(store.configs().revision());
-        return isForeign || from.wantsResync() ? beginResync(selected, client, isForeign) : List.of();
+        boolean mayMissDeletion =
+                from.revision() > 0 && from.revision() < store.configs().forgottenRevision();
+        return isForeign || mayMissDeletion || from.wantsResync()
+                ? beginResync(selected, client, isForeign)
+                : List.of();
     }
 
     private List<ConfigKey> beginResync(ConfigSelection selected, ConfigClient client, boolean isForeign) {

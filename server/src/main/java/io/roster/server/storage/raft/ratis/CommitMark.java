@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -78,6 +79,11 @@ final class CommitMark implements Closeable {
             entries.updateCommitIndex(saved.getIndex(), saved.getTerm(), false);
         }
         return entries.getLastCommittedIndex() >= saved.getIndex();
+    }
+
+    /** The last committed entry as of the start; empty if the mark is lost. */
+    synchronized OptionalLong savedIndex() {
+        return saved == null ? OptionalLong.empty() : OptionalLong.of(saved.getIndex());
     }
 
     /** Older releases append the commit index to the log, where Ratis has found it. */

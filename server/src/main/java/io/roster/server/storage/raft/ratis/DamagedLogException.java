@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import io.roster.server.text.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -18,7 +19,8 @@ final class DamagedLogException extends IOException {
      */
     DamagedLogException(Path directory, String problem) {
         super(problem + ". Restore a backup, or keep the changes before the damage with: roster recover --data-dir "
-                + directory.toAbsolutePath().normalize().getParent());
+                + Shell.quoted(
+                        String.valueOf(directory.toAbsolutePath().normalize().getParent())));
         this.problem = problem;
     }
 

@@ -18,6 +18,16 @@ final class DiskSpace {
         return directory.toFile().getUsableSpace() < SPARE_BYTES + 2L * LogSettings.MAX_ENTRY_BYTES;
     }
 
+    /** Why not even a short entry fits; empty if it does. */
+    static String shortage(Path directory) {
+        try {
+            check(directory, 0);
+            return "";
+        } catch (IOException full) {
+            return String.valueOf(full.getMessage());
+        }
+    }
+
     /** Checks that an entry fits. Twice: the content of a configuration is also written to a file of its own. */
     static void check(Path directory, int entryBytes) throws IOException {
         long needed = SPARE_BYTES + 2L * entryBytes;

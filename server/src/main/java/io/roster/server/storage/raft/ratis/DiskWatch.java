@@ -82,13 +82,13 @@ final class DiskWatch implements AutoCloseable {
             DiskSpace.check(directory, entryBytes);
             shortage = "";
         } catch (IOException tooLarge) {
-            measureSpace();
+            shortage = DiskSpace.shortage(directory);
             throw tooLarge;
         }
     }
 
     private void probe() {
-        measureSpace();
+        shortage = DiskSpace.shortage(directory);
         if (mark != null && ++probes % PROBES_PER_SYNC == 0) {
             failure = mark.force();
         }
@@ -96,15 +96,6 @@ final class DiskWatch implements AutoCloseable {
         flushed = entries.getFlushIndex();
         if (!isLogUsable.getAsBoolean() || flushed != before || flushed + 1 >= entries.getNextIndex()) {
             stalledSeconds.set(0);
-        }
-    }
-
-    private void measureSpace() {
-        try {
-            DiskSpace.check(directory, 0);
-            shortage = "";
-        } catch (IOException full) {
-            shortage = String.valueOf(full.getMessage());
         }
     }
 

@@ -162,6 +162,11 @@ final class LogFiles {
      * @param isDamageAccepted whether to stop at damage instead of failing
      */
     void read(CommandLog.Applier applier, boolean isDamageAccepted) throws IOException {
+        read(applier, isDamageAccepted, Long.MAX_VALUE);
+    }
+
+    /** Leaves out the entries after an index. */
+    void read(CommandLog.Applier applier, boolean isDamageAccepted, long lastIndex) throws IOException {
         findSnapshot(file -> accepting(isDamageAccepted, applier::load, file));
         List<Numbered> segments = list(current, SEGMENT);
         if (isDamageAccepted
@@ -172,8 +177,12 @@ final class LogFiles {
             lastEntry = segments.get(0).index() - 1;
         }
         Receiver<LogSegment.Entry> apply = entry -> {
-            var unused = LogEntries.apply(
-                    applier, entry.index(), UnsafeByteOperations.unsafeWrap(Objects.requireNonNull(entry.content())));
+            if (entry.index() <= lastIndex) {
+                var unused = LogEntries.apply(
+                        applier,
+                        entry.index(),
+                        UnsafeByteOperations.unsafeWrap(Objects.requireNonNull(entry.content())));
+            }
         };
         try {
             readSegments(segments, entry -> accepting(isDamageAccepted, apply, entry));

@@ -5,6 +5,7 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.text.Loggers;
 import java.io.File;
 import java.io.IOException;
@@ -86,7 +87,7 @@ final class LogMachine extends BaseStateMachine {
     }
 
     /** See {@link CommandLog.Applier#diskCapacity}. */
-    long diskCapacity() {
+    DiskCapacity diskCapacity() {
         return applier.diskCapacity();
     }
 

@@ -8,6 +8,7 @@ import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.FormatVersions;
+import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class OtherCopies {
     private final Map<String, LogStatus> statuses = new ConcurrentHashMap<>();
 
     /** Also of the members that are down, because the data must fit when they return. */
-    private final Map<String, Long> diskCapacities = new ConcurrentHashMap<>();
+    private final Map<String, DiskCapacity> diskCapacities = new ConcurrentHashMap<>();
 
     private volatile int common;
 
@@ -89,7 +90,11 @@ final class OtherCopies {
                 if (failure == null) {
                     statuses.put(member, answer.getStatus());
                     if (answer.getStatus().getDiskCapacity() > 0) {
-                        diskCapacities.put(member, answer.getStatus().getDiskCapacity());
+                        diskCapacities.put(
+                                member,
+                                new DiskCapacity(
+                                        answer.getStatus().getDiskCapacity(),
+                                        answer.getStatus().getRecentDiskCapacity()));
                     }
                     noteCommonVersion();
                 } else {
@@ -171,10 +176,10 @@ final class OtherCopies {
                 .reduce(lowest, Math::min);
     }
 
-    /** One for each other member; {@code Long.MAX_VALUE} if its size is unknown. */
-    List<Long> diskCapacities() {
+    /** One for each other member. */
+    List<DiskCapacity> diskCapacities() {
         return peers.others().stream()
-                .map(member -> diskCapacities.getOrDefault(member, Long.MAX_VALUE))
+                .map(member -> diskCapacities.getOrDefault(member, DiskCapacity.UNKNOWN))
                 .toList();
     }
 

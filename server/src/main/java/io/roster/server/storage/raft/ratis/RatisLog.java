@@ -9,6 +9,7 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.storage.raft.LogPeers;
@@ -175,6 +176,10 @@ public final class RatisLog implements CommandLog {
             if (DiskSpace.isLow(directory)) {
                 new LogFiles(directory).dropSnapshotsBefore(Long.MAX_VALUE);
             }
+            if (!peers.canGrow()) {
+                // It would have to elect itself. A member may still follow the others, so it tries first.
+                FullDiskLog.rejectIfFull(directory, peers);
+            }
             Path snapshot = new LogFiles(directory).prepare();
             if (snapshot != null) {
                 prepareChecksum(snapshot.toFile(), peers);
@@ -212,6 +217,7 @@ public final class RatisLog implements CommandLog {
             }
             Closeables.close(mark, true);
             use.close();
+            FullDiskLog.rejectIfFull(directory, peers);
             throw unusable instanceof IOException failure
                     ? failure
                     : new IOException(Refusals.text(unusable), unusable);
@@ -387,7 +393,7 @@ public final class RatisLog implements CommandLog {
     }
 
     @Override
-    public List<Long> otherDiskCapacities() {
+    public List<DiskCapacity> otherDiskCapacities() {
         return copies.diskCapacities();
     }
 

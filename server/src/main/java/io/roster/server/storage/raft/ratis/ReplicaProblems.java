@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.text.Shell;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,8 @@ record ReplicaProblems(LogPeers peers, LogGroup group, LogHealth health, OtherCo
         String owner = group.knownAddress();
         return Problem.Kind.REPLICA.because(
                 peers.others().contains(owner) ? "its data directory belongs to the member " + owner : "",
-                "if that server has moved here, run roster members remove " + owner + ". If the directory is a copy"
+                "if that server has moved here, run roster members remove " + Shell.quoted(owner)
+                        + ". If the directory is a copy"
                         + " and that server still has the original, start this one with an empty directory");
     }
 

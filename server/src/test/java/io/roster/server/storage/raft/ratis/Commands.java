@@ -7,6 +7,7 @@ import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.UnusableRecordsException;
 import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DiskCapacity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ final class Commands implements CommandLog.Applier {
     }
 
     @Override
-    public long diskCapacity() {
-        return 1L << 30;
+    public DiskCapacity diskCapacity() {
+        return new DiskCapacity(1L << 30, 2L << 30);
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.storage.raft.ratis.ConnectedLogs.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class LogHealthTest {
         try (ConnectedLogs logs = new ConnectedLogs(folder, 3)) {
             logs.openAll();
             Member member = logs.members().get(0);
-            List<Long> sizes =
+            List<DiskCapacity> sizes =
                     List.of(member.commands().diskCapacity(), member.commands().diskCapacity());
             eventually(() -> member.log().otherDiskCapacities().equals(sizes));
 

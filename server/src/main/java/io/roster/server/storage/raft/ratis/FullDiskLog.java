@@ -1,0 +1,110 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.storage.raft.ratis;
+
+import io.roster.server.outcome.Problem;
+import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DurableLogView;
+import io.roster.server.storage.raft.LogPeers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * A log that was only read, because Ratis must write to open it and the disk is full. It rejects all commands, and takes
+ * no part in a cluster. As soon as there is room, it asks to be opened again. Thread: any.
+ */
+final class FullDiskLog implements CommandLog {
+
+    private final DirectoryUse use;
+    private final boolean isShared;
+
+    private FullDiskLog(DirectoryUse use, boolean isShared) {
+        this.use = use;
+        this.isShared = isShared;
+    }
+
+    /** Throws if the directory has a log that can be read, but no room to write. */
+    static void rejectIfFull(Path directory, LogPeers peers) throws DiskFullException {
+        String shortage = DiskSpace.shortage(directory);
+        if (!shortage.isEmpty() && Files.exists(directory.resolve(ROLE_FILE))) {
+            throw new DiskFullException(shortage, (same, applier) -> open(same, applier, peers.canGrow()));
+        }
+    }
+
+    /** A member of a cluster leaves out the entries that it does not know to be committed. */
+    private static FullDiskLog open(Path directory, Applier applier, boolean isShared) throws IOException {
+        DirectoryUse use = DirectoryUse.begin(directory);
+        try {
+            long last = Long.MAX_VALUE;
+            if (isShared) {
+                try (CommitMark mark = new CommitMark(directory)) {
+                    last = mark.savedIndex()
+                            .orElseThrow(() -> new IOException(
+                                    DiskSpace.shortage(directory) + ", and " + CommitMark.FILE + " is lost"));
+                }
+            }
+            new LogFiles(directory).read(applier, false, last);
+            return new FullDiskLog(use, isShared);
+        } catch (IOException | RuntimeException unreadable) {
+            use.close();
+            throw unreadable;
+        }
+    }
+
+    private String problem() {
+        String shortage = DiskSpace.shortage(use.directory());
+        return shortage.isEmpty()
+                ? "the disk of " + use.directory() + " was full, and the Raft log is not open yet"
+                : shortage;
+    }
+
+    @Override
+    public CompletableFuture<Void> append(byte[] command) {
+        return CompletableFuture.failedFuture(new IOException(problem()));
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLead(String server) {
+        return CompletableFuture.failedFuture(new IOException(problem()));
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmCurrent() {
+        return isShared
+                ? CompletableFuture.failedFuture(new IOException(problem()))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public DurableLogView view() {
+        return DurableLogView.CLOSED.with(problem(), 0);
+    }
+
+    @Override
+    public int clusterVersion() {
+        return 0;
+    }
+
+    @Override
+    public Stream<Problem> problems() {
+        return Problem.Kind.DISK.because(problem());
+    }
+
+    @Override
+    public boolean isUsable() {
+        return false;
+    }
+
+    @Override
+    public boolean awaitsRepair() {
+        return !DiskSpace.shortage(use.directory()).isEmpty();
+    }
+
+    @Override
+    public void close() throws IOException {
+        use.close();
+    }
+}
