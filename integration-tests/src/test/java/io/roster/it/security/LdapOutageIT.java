@@ -12,6 +12,7 @@ import io.roster.it.fixture.server.RosterProcess;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -62,12 +63,16 @@ class LdapOutageIT {
     }
 
     private int send(String user, String method, String path, String json) throws Exception {
+        return respond(user, method, path, json).statusCode();
+    }
+
+    private HttpResponse<String> respond(String user, String method, String path, String json) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(json))
                 .build();
-        return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     /** Any revocation also ends the minute for which all passwords are cached. */
@@ -92,6 +97,12 @@ class LdapOutageIT {
         assertThat(send(USER, "PUT", EUREKA + "/a", "")).isEqualTo(200);
         assertThat(send(USER, "PUT", EUREKA + "/a", "")).isEqualTo(200);
         assertThat(send(USER, "PUT", beat + 2, "")).isEqualTo(200);
+        String moving = URLEncoder.encode("{\"ip\":\"127.0.0.9\",\"port\":2,\"cluster\":\"moved\"}", UTF_8);
+        assertThat(send(USER, "PUT", beat + "2&beat=" + moving, "")).isEqualTo(200);
+        assertThat(respond("admin:local", "GET", NACOS + "/list?serviceName=stock", "")
+                        .body())
+                .contains("127.0.0.9")
+                .doesNotContain("moved");
 
         assertThat(List.of(
                         send(USER, "PUT", EUREKA + "/b", ""),

@@ -155,7 +155,8 @@ public final class LoginService implements AutoCloseable {
 
     /**
      * While the LDAP directory is failing, the user whose password it has last accepted, unless that was since rejected
-     * or revoked. Only the heartbeat of an existing instance may rely on this. Does not block.
+     * or revoked. Only the heartbeat of an existing instance may rely on this. The login counts as expired, so the
+     * heartbeat can change nothing. Does not block.
      */
     public Optional<Principal> lastVerified(String name, String password, String host) {
         UserDirectory users = directory.get();
@@ -170,7 +171,8 @@ public final class LoginService implements AutoCloseable {
         }
         return ldapChecks
                 .checkAtOnce(LdapSearch.fold(name), host, () -> verified.find(users, ldap, name, password))
-                .map(match -> users.loggedIn(users.admit(ldap.principal(match))));
+                .map(match -> users.admit(ldap.principal(match)))
+                .map(user -> user.provenBy(new VerifiedCredential.Login(null, users.mark(user.name()), 0, "")));
     }
 
     public Stream<String> outages() {

@@ -271,7 +271,13 @@ public final class Router {
 
     private static Route withParameters(Route route, Map<String, String> parameters) {
         return new Route(
-                route.api(), route.permission(), route.call(), route.isShort(), parameters, null, route.ofClients());
+                route.api(),
+                route.permission(),
+                route.call(),
+                route.isShort(),
+                parameters,
+                route.continues(),
+                route.ofClients());
     }
 
     /** Unknown paths need the same permission as most known ones, so that they reveal nothing. */
