@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,12 @@ final class BindingChecks {
             if (type != null && (isPlainSingleton(factory, name) || isRefreshScoped(factory, name))) {
                 addValues(name, ClassUtils.getUserClass(type));
             }
+            // Lazy beans, and those of other scopes, are bound when they are used.
+            if (type != null
+                    && !factory.containsSingleton(name)
+                    && factory.findAnnotationOnBean(name, ConfigurationProperties.class, false) != null) {
+                add(() -> bindCopy(name, ClassUtils.getUserClass(type), copy -> {}));
+            }
         }
     }
 
@@ -133,15 +140,29 @@ final class BindingChecks {
         }
     }
 
-    /** Returns false for a resource, such as a connection pool, because a copy would leak. */
+    /** Returns false for a resource, whose constructor may acquire it. A data source does that at its first use. */
     private boolean bindCopy(String name, Class<?> type, Consumer<Object> prepare) {
-        if (AutoCloseable.class.isAssignableFrom(type)) {
+        if (AutoCloseable.class.isAssignableFrom(type) && !DataSource.class.isAssignableFrom(type)) {
             return false;
         }
         Object copy = BeanUtils.instantiateClass(type);
-        prepare.accept(copy);
-        bind(name, copy);
-        return true;
+        try {
+            prepare.accept(copy);
+            bind(name, copy);
+            return true;
+        } finally {
+            if (copy instanceof AutoCloseable pool) {
+                close(pool);
+            }
+        }
+    }
+
+    private static void close(AutoCloseable copy) {
+        try {
+            copy.close();
+        } catch (Exception neverOpened) {
+            log.debug("the copy of a bean cannot be closed: {}", ConfigImports.withoutMessage(neverOpened));
+        }
     }
 
     private void bind(String name, Object instance) {
@@ -151,10 +172,6 @@ final class BindingChecks {
 
     private void addValues(String name, Class<?> type) {
         ConfigurableListableBeanFactory factory = context.getBeanFactory();
-        if (isRefreshScoped(factory, name)
-                && context.findAnnotationOnBean(name, ConfigurationProperties.class) != null) {
-            add(() -> bindCopy(name, type, copy -> {}));
-        }
         Placeholders placeholders = Placeholders.of(factory, name);
         placeholders.texts().forEach(text -> addValue(name, text, () -> factory.resolveEmbeddedValue(text)));
         placeholders.values().forEach((target, text) -> {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,6 +115,7 @@ final class BoundBean {
                 field -> field.set(copy, field.get(instance)),
                 field -> ReflectionUtils.COPYABLE_FIELDS.matches(field)
                         && Containers.isSimple(field.getType())
+                        && hasSetter(field)
                         && field.trySetAccessible());
         properties.forEach((name, bound) -> {
             Object value = bound.copyOfInitial();
@@ -128,6 +130,13 @@ final class BoundBean {
                         }));
             }
         });
+    }
+
+    /** Other fields are the state of the running bean, such as whether it has started. */
+    private boolean hasSetter(Field field) {
+        return BeanProperty.find(instance, PropertyValues.name(field.getName()), 0)
+                .filter(property -> property.setter() != null)
+                .isPresent();
     }
 
     /** Also empty if a getter on the way fails, which must not fail a startup. */

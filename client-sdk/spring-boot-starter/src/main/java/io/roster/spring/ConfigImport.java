@@ -93,6 +93,13 @@ final class ConfigImport
     /** Nothing yet: the active profiles decide where an import comes from. */
     @Override
     public List<Location> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        ConfigImports imports = ImportLifecycle.find(context.getBinder());
+        if (imports != null && location.hasPrefix(PREFIX)) {
+            imports.groups()
+                    .onDeclared(
+                            location.getValue(),
+                            RosterProperties.of(context.getBinder()).group());
+        }
         return List.of();
     }
 
@@ -104,18 +111,17 @@ final class ConfigImport
         Optional<Binder> complete = imports == null
                 ? Optional.of(soFar)
                 : imports.startup().preview().complete(soFar, profiles, log);
-        return complete.map(binder -> locations(binder, soFar, location, profiles))
-                .orElse(List.of());
+        return complete.map(binder -> locations(binder, location, profiles)).orElse(List.of());
     }
 
-    private List<Location> locations(Binder binder, Binder soFar, ConfigDataLocation location, Profiles profiles) {
+    private List<Location> locations(Binder binder, ConfigDataLocation location, Profiles profiles) {
         String path = location.getNonPrefixedValue(PREFIX);
         RosterProperties properties = RosterProperties.of(binder);
         ConfigName name = name(path, properties.namespace(), properties.group());
-        ConfigName early =
-                name(path, properties.namespace(), RosterProperties.of(soFar).group());
         ConfigImports imports = ImportLifecycle.find(binder);
-        if (properties.enabled() && imports != null && !early.equals(name)) {
+        if (properties.enabled() && imports != null) {
+            ConfigName early = name(
+                    path, properties.namespace(), imports.groups().earlyGroup(location.getValue(), properties.group()));
             Location wanted = new Location(binder, name, location.isOptional());
             name = imports.groups().choose(name, early, wanted.isOptional, wanted.factory, log);
         }

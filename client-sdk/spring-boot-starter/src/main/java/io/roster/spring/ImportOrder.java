@@ -25,8 +25,10 @@ final class ImportOrder {
             moveBefore(sources, Sources::isPackagedFile, Sources::isImport);
         }
         if (wanted.configServerOrder()) {
-            moveBefore(sources, Sources::isImport, ImportOrder::isDocumentOfProfile);
             String[] active = environment.getActiveProfiles();
+            if (active.length > 0) {
+                moveBefore(sources, Sources::isImport, ImportOrder::isDocumentOfProfile);
+            }
             for (String profile : active.length == 0 ? environment.getDefaultProfiles() : active) {
                 moveBefore(
                         sources,

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -45,6 +46,12 @@ final class PropertiesBeans {
     static boolean isReplaced(ConfigurableApplicationContext owner, ConfigurationPropertiesBean bean) {
         Object exposed = owner.getBeanFactory().getSingleton(bean.getName());
         return exposed == null || exposed instanceof FactoryBean || target(exposed) != bean.getInstance();
+    }
+
+    static boolean hasInitMethod(ConfigurableListableBeanFactory factory, ConfigurationPropertiesBean bean) {
+        return bean.getInstance() instanceof InitializingBean
+                || (factory.getMergedBeanDefinition(bean.getName()) instanceof RootBeanDefinition definition
+                        && !definition.getExternallyManagedInitMethods().isEmpty());
     }
 
     /** Whether destroying the bean for a refresh runs a method of it. Spring calls {@code close} only at the end. */

@@ -123,14 +123,14 @@ final class RefreshAttempt implements Rebinder.Refresh {
     }
 
     /**
-     * A library's destroy method may end what its init method does not start again, such as scheduled tasks. Its keys
+     * A destroy method may end what no init method starts again, such as scheduled tasks. The keys of a doubtful bean
      * need a restart anyway, unless the application has listed them as refreshable.
      */
     @Override
     public boolean keepsRunning(ConfigurationPropertiesBean bean) {
         ConfigurableListableBeanFactory factory = context.getBeanFactory();
         if (!PropertiesBeans.hasDestroyMethod(factory, bean)
-                || !new LibraryBeans(factory, imports.startup()).includes(bean)) {
+                || !new DoubtfulBeans(factory, imports.startup()).includes(bean)) {
             return false;
         }
         Set<ConfigurationPropertyName> listed =

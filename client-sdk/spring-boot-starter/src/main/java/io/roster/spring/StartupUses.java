@@ -75,12 +75,12 @@ final class StartupUses {
         doubtful.addAll(read);
         doubtful.addAll(CopiedValues.of(factory));
         fixed.addAll(refresher.leftovers());
-        LibraryBeans libraries = new LibraryBeans(factory, startup);
+        DoubtfulBeans inDoubt = new DoubtfulBeans(factory, startup);
         for (ConfigurationPropertiesBean bean : refresher.beans()) {
             if (!refresher.rebinds(bean)) {
                 fixed.addAll(PropertiesBeans.names(bean));
             }
-            if (libraries.includes(bean)) {
+            if (inDoubt.includes(bean)) {
                 doubtful.addAll(PropertiesBeans.names(bean));
             }
         }

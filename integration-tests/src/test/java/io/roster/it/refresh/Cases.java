@@ -39,7 +39,9 @@ final class Cases {
         ConfigListener report = orders.publish(FIRST.with(size, "3").with("logging.level.web", "DEBUG"));
 
         assertThat(report.getRestartPropertiesList()).containsExactly(size);
-        assertThat(orders.publish(FIRST.with(size, "ten")).getState()).isEqualTo(State.STATE_REJECTED);
+        for (String unusable : List.of("ten", "0")) {
+            assertThat(orders.publish(FIRST.with(size, unusable)).getState()).isEqualTo(State.STATE_REJECTED);
+        }
     }
 
     static void chaosMonkeysSettingsAreApplied(Deployment orders) {

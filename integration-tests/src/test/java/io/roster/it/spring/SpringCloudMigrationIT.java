@@ -47,6 +47,7 @@ class SpringCloudMigrationIT {
             "git-application",
             "git-application-only-prod",
             "git-application-only-eu",
+            "git-application-only-default",
             "git-application-prod",
             "git-application-eu",
             "git-orders",
@@ -165,7 +166,7 @@ class SpringCloudMigrationIT {
         assertThat(expected)
                 .as("the difference that the page names")
                 .containsEntry("prod git-application-default+git-orders", DEFAULT_FILE);
-        Predicate<String> differs = pair -> pair.contains(DEFAULT_FILE) && !pair.startsWith("default ");
+        Predicate<String> differs = pair -> pair.contains("-default") && !pair.startsWith("default ");
         expected.keySet().removeIf(differs);
 
         Path moved = write(

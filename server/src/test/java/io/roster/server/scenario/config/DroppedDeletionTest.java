@@ -30,7 +30,7 @@ class DroppedDeletionTest extends Sites {
     }
 
     private static ConfigEvent nextConfig(Iterator<ConfigEvent> events) {
-        return Iterators.find(events, ConfigEvent::hasConfig);
+        return Iterators.tryFind(events, ConfigEvent::hasConfig).get();
     }
 
     @Test

@@ -159,6 +159,20 @@ class ImportSourcesTest extends ReportingTests {
     }
 
     @Test
+    void aProfilesDocumentMaySetTheGroupForDiscovery(CapturedOutput output) throws IOException {
+        pack("application.yml", "spring.config.import: roster:needed.yaml, optional:roster:extra.yaml", "---",
+                "{spring.config.activate.on-profile: prod, roster.group: SHOP}");
+        operator.configs().publish("needed.yaml", "shop.limit: 1");
+        operator.configs().publish("extra.yaml", "shop.limit: 5");
+
+        try (var context = start()) {
+            publish("needed.yaml", "shop.limit: 2");
+            assertThat(limit(context)).isEqualTo(2);
+        }
+        assertThat(output).contains("SHOP/needed.yaml does not exist, but", "SHOP/extra.yaml does not exist, but");
+    }
+
+    @Test
     void anImportMaySetTheGroupForDiscovery(CapturedOutput output) throws IOException {
         pack("application.yml", "spring.config.import: roster:common.yaml");
         operator.configs().publish("common.yaml", "{shop.limit: 1, roster.group: SHOP}");

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.imports;
 
+import jakarta.annotation.PreDestroy;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.beans.factory.InitializingBean;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -49,7 +55,7 @@ class UnrefreshableBeansTest extends ReportingTests {
         int size();
     }
 
-    static class Pool implements Sized, DisposableBean {
+    static class Pool implements Sized, InitializingBean, DisposableBean {
         private int size;
         private boolean isDestroyed;
 
@@ -64,6 +70,11 @@ class UnrefreshableBeansTest extends ReportingTests {
         @Override
         public int size() {
             return size;
+        }
+
+        @Override
+        public void afterPropertiesSet() {
+            isDestroyed = false;
         }
 
         @Override
@@ -199,6 +210,79 @@ class UnrefreshableBeansTest extends ReportingTests {
         @ConfigurationProperties("db")
         Engine db() {
             return new Engine();
+        }
+    }
+
+    static class Sealed {
+        private int size;
+        private boolean isStarted;
+
+        @PostConstruct
+        void start() {
+            isStarted = true;
+        }
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            Assert.state(!isStarted, "it has started already");
+            this.size = size;
+        }
+    }
+
+    static class Worker {
+        private final ExecutorService thread = Executors.newSingleThreadExecutor();
+        private int size;
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+
+        @PreDestroy
+        void stop() {
+            thread.shutdown();
+        }
+    }
+
+    static class Listener extends Engine implements Lifecycle {
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {}
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+    }
+
+    static class Running {
+        @Bean
+        @ConfigurationProperties("sealed")
+        Sealed sealed() {
+            return new Sealed();
+        }
+
+        @Bean
+        @ConfigurationProperties("worker")
+        Worker worker() {
+            return new Worker();
+        }
+
+        @Bean
+        @ConfigurationProperties("listener")
+        Listener listener() {
+            return new Listener();
+        }
+
+        @Bean
+        @Lazy
+        @ConfigurationProperties("lazy")
+        Pool lazy() {
+            return new Pool();
         }
     }
 
@@ -347,12 +431,41 @@ class UnrefreshableBeansTest extends ReportingTests {
     }
 
     @Test
+    void aRunningBeanThatTakesNoFirstValueRejectsNoContent() {
+        try (var context = start(Running.class, "sealed.yaml")) {
+            publish("sealed.yaml", "{sealed.size: 2, shop.limit: 2}", "sealed.size");
+            assertThat(limit(context)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void whatNoInitMethodWouldStartAgainKeepsRunningAndNeedsARestart() {
+        try (var context = start(Running.class, "worker.yaml")) {
+            publish("worker.yaml", "{worker.size: 2, listener.size: 2}", "listener.size", "worker.size");
+
+            assertThat(context.getBean(Worker.class).thread.isShutdown()).isFalse();
+            assertThat(context.getBean(Worker.class).size).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aBadValueForABeanThatDoesNotExistYetIsRejected() {
+        try (var context = start(Running.class, "lazy.yaml")) {
+            publishRejected("lazy.yaml", "lazy.size: ten");
+            publish("lazy.yaml", "lazy.size: 2");
+
+            assertThat(context.getBean(Pool.class).size()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void aBeanOfEachRequestIsNotCreatedOutsideOfOne() {
         try (var context = start(PerRequest.class, "request.yaml")) {
             RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
             assertThat(context.getBean("db", Sized.class).size()).isEqualTo(1);
 
             publish("request.yaml", "db.size: 2");
+            publishRejected("request.yaml", "db.size: ten");
 
             RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
             assertThat(context.getBean("db", Sized.class).size()).isEqualTo(2);

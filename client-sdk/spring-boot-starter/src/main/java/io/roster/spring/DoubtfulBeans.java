@@ -7,15 +7,19 @@ import java.util.List;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.ScannedGenericBeanDefinition;
 
-/** Tells the properties beans of libraries from the application's own. Not thread-safe. */
-final class LibraryBeans {
+/**
+ * Finds the properties beans that may keep an old value although they are bound again: those of libraries, those that
+ * Spring starts once, and those with a destroy method but no init method to undo it. Not thread-safe.
+ */
+final class DoubtfulBeans {
 
     private final ConfigurableListableBeanFactory factory;
     private final List<String> ownPackages = new ArrayList<>();
 
-    LibraryBeans(ConfigurableListableBeanFactory factory, Startup startup) {
+    DoubtfulBeans(ConfigurableListableBeanFactory factory, Startup startup) {
         this.factory = factory;
         if (AutoConfigurationPackages.has(factory)) {
             ownPackages.addAll(AutoConfigurationPackages.get(factory));
@@ -28,6 +32,12 @@ final class LibraryBeans {
     }
 
     boolean includes(ConfigurationPropertiesBean bean) {
+        return isOfLibrary(bean)
+                || bean.getInstance() instanceof Lifecycle
+                || (PropertiesBeans.hasDestroyMethod(factory, bean) && !PropertiesBeans.hasInitMethod(factory, bean));
+    }
+
+    private boolean isOfLibrary(ConfigurationPropertiesBean bean) {
         String home = PropertiesBeans.type(bean).getPackageName() + ".";
         return ownPackages.stream().noneMatch(own -> home.startsWith(own + "."))
                 && !(factory.getBeanDefinition(bean.getName()) instanceof ScannedGenericBeanDefinition);
