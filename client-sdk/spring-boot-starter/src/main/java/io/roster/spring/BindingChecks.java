@@ -77,7 +77,7 @@ final class BindingChecks {
         for (String name : factory.getBeanDefinitionNames()) {
             Class<?> type = factory.getType(name, false);
             if (type != null && (isPlainSingleton(factory, name) || isRefreshScoped(factory, name))) {
-                addValues(name, ClassUtils.getUserClass(type));
+                addValues(name);
             }
             // Lazy beans, and those of other scopes, are bound when they are used.
             if (type != null
@@ -170,7 +170,7 @@ final class BindingChecks {
                 .postProcessBeforeInitialization(instance, name);
     }
 
-    private void addValues(String name, Class<?> type) {
+    private void addValues(String name) {
         ConfigurableListableBeanFactory factory = context.getBeanFactory();
         Placeholders placeholders = Placeholders.of(factory, name);
         placeholders.texts().forEach(text -> addValue(name, text, () -> factory.resolveEmbeddedValue(text)));
