@@ -15,10 +15,9 @@ import io.roster.it.reference.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,14 +92,21 @@ class FullDiskStartIT {
         }
     }
 
-    @Test
-    void aMemberStartsAndCatchesUpWhenThereIsRoom() throws Exception {
-        try (ClusterProcesses cluster =
-                new ClusterProcesses(3, false, member -> member == 2 ? DiskImage.ENVIRONMENT : Map.of())) {
+    /** The small disks of the others make them compact their logs, so that the member needs a snapshot. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void aMemberStartsAndCatchesUpWhenThereIsRoom(int missedVersions) throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(
+                3, false, member -> member == 2 ? DiskImage.ENVIRONMENT : RosterProcess.withDisk(48 << 20))) {
             publish(cluster.server(2).openLog(), "first");
             fillCompletely(cluster.server(2));
             cluster.kill(2);
             Wait.untilAsserted("a publish", () -> publish(cluster.server(0), "second"));
+            IntStream.range(0, missedVersions)
+                    .forEach(i -> new Api(cluster.server(0).port())
+                            .call(
+                                    "Config/Publish",
+                                    "{key: {dataId: 'busy'}, content: '" + i + "x".repeat(400_000) + "'}"));
 
             cluster.restart(2);
 

@@ -21,8 +21,6 @@ final class ConfigEdit {
 
     private static final int MAX_GRAYS = 10;
 
-    private static final int MAX_CONFIGS = 1_000_000;
-
     private final ConfigState state;
     private final SharedValues shared;
     private final HistoryLimits limits;
@@ -140,8 +138,10 @@ final class ConfigEdit {
     }
 
     private void checkRoom(@Nullable ConfigEntry entry) {
-        if (entry == null && state.size() >= MAX_CONFIGS) {
-            throw RegistryException.exhausted("configurations", MAX_CONFIGS, ErrorText.REMOVE_SOME.of());
+        // If the budget can drop the deleted ones, it bounds their number.
+        int deleted = limits.isByNamespace() ? state.oldVersions().deletedCount() : 0;
+        if (entry == null && state.size() - deleted >= state.maxSize()) {
+            throw RegistryException.exhausted("configurations", state.maxSize(), ErrorText.REMOVE_SOME.of());
         }
     }
 

@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigState {
 
+    private static final int MAX_CONFIGS = 1_000_000;
     private static final long EXPIRY_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
 
     private final ConcurrentNavigableMap<ConfigKey, ConfigEntry> entries = new ConcurrentSkipListMap<>();
     private final ContentStore contents;
+    private final int maxSize;
 
     /** The memory of the entries that are not gone, without their old versions. */
     private final Budget memory;
@@ -66,6 +68,11 @@ public final class ConfigState {
      *     {@link #reserve}, never when a command is applied
      */
     public ConfigState(ContentStore contents, Budget memory) {
+        this(contents, memory, MAX_CONFIGS);
+    }
+
+    ConfigState(ContentStore contents, Budget memory, int maxSize) {
+        this.maxSize = maxSize;
         this.contents = contents;
         this.memory = memory;
     }
@@ -427,6 +434,15 @@ public final class ConfigState {
     /** The number of entries, with those that were removed lately. */
     int size() {
         return size.get();
+    }
+
+    int maxSize() {
+        return maxSize;
+    }
+
+    /** Whether the entries, with the deleted ones, have used up half of the limit on their number. */
+    public boolean isHalfFull() {
+        return size() >= maxSize / 2;
     }
 
     /** Whether a command may drop a deleted version from the history. Any command may cause the hourly expiry. */

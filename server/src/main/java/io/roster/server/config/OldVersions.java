@@ -37,6 +37,7 @@ public final class OldVersions {
     private volatile HistorySize size = HistorySize.ZERO;
     private volatile HistorySize deletedSize = HistorySize.ZERO;
     private volatile HistorySize protectedSize = HistorySize.ZERO;
+    private int deletedCount;
     private HistoryLosses losses = new HistoryLosses();
 
     /**
@@ -57,6 +58,11 @@ public final class OldVersions {
     /** What dropping all deleted configurations would free after that. */
     public HistorySize deletedSize() {
         return deletedSize;
+    }
+
+    /** How many configurations are gone. */
+    int deletedCount() {
+        return deletedCount;
     }
 
     /** What would remain. The memory includes rules and rollouts, but no reservations. */
@@ -98,6 +104,7 @@ public final class OldVersions {
                 : counted.computeIfAbsent(entry.key(), key -> droppable(entry, kept));
         size = size().plus(sign, config.old());
         deletedSize = deletedSize().plus(sign, config.deleted());
+        deletedCount += entry.isGone() ? sign : 0;
         if (namespaces != null) {
             namespaces.add(config, sign);
         }

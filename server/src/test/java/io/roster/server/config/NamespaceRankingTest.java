@@ -4,6 +4,7 @@ package io.roster.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.core.model.Budget;
 import io.roster.server.storage.format.ConfigMapper;
@@ -87,6 +88,25 @@ class NamespaceRankingTest {
         assertThat(configs.takeLosses())
                 .hasToString("group G of namespace test: 1 old version and 1 deleted configuration");
         assertThat(configs.forgottenRevision()).isEqualTo(4);
+    }
+
+    @Test
+    void deletedConfigurationsDoNotCountTowardTheLimitOnTheirNumber() {
+        ConfigState small = new ConfigState(contents, Budget.unlimited(), 2);
+        for (String name : List.of("test/G/a", "test/G/b")) {
+            small.apply(publication(key(name), "", 1), UNLIMITED);
+            small.apply(new ConfigCommand.Remove(key(name), "", ConfigCommand.Condition.NONE, change()), UNLIMITED);
+        }
+        assertThat(small.isHalfFull()).isTrue();
+        assertThatThrownBy(() -> small.apply(publication(key("prod/G/a"), "", 1), UNLIMITED.byNamespace(false)))
+                .as("as on release 0.7")
+                .hasMessageContaining("limit of 2");
+
+        small.apply(publication(key("prod/G/a"), "", 1), UNLIMITED);
+        small.apply(publication(key("prod/G/b"), "", 1), UNLIMITED);
+
+        assertThatThrownBy(() -> small.apply(publication(key("prod/G/c"), "", 1), UNLIMITED))
+                .hasMessageContaining("limit of 2");
     }
 
     @Test

@@ -147,7 +147,7 @@ final class DiskReserve {
         var unused = measure();
         budget.onSecond();
         cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
-        problem = shortage(PUBLISH_BYTES);
+        problem = historyCanYield(PUBLISH_BYTES) ? "" : shortage(PUBLISH_BYTES);
     }
 
     /** Returns why there is no room for these bytes; empty if there is. */
@@ -155,11 +155,22 @@ final class DiskReserve {
         cleanUp(bytes);
         // The estimate of what a version frees may be too high, so this goes on for as long as it drops something.
         long before = Long.MAX_VALUE;
-        while (!fits(bytes) && budget.droppable().disk() < before) {
+        while (historyCanYield(bytes) && budget.droppable().disk() < before) {
             before = budget.droppable().disk();
             budget.whileFreeing(bytes - measure().here(), () -> cleanUp(bytes));
         }
         return shortage(bytes);
+    }
+
+    /** Whether these bytes do not fit, but may without history. A publish that is too large anyway must not erase it. */
+    private boolean historyCanYield(long bytes) {
+        Room room = measure();
+        long missing = bytes - room.here();
+        long history = budget.droppable().disk();
+        if (missing <= 0 || history == 0 || room.ofQuorum() < bytes) {
+            return false;
+        }
+        return missing <= history || dataBytes() - history + bytes <= DataDisk.hardLimit(disk.capacity());
     }
 
     private String shortage(long bytes) {

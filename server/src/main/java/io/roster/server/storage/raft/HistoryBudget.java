@@ -76,16 +76,13 @@ final class HistoryBudget {
                 : versions.protectedSize().plus(1, versions.deletedSize());
     }
 
-    /** Runs a task with a budget that frees these bytes, or does nothing if the whole history is too small for that. */
+    /** Runs a task with a budget that frees these bytes, or all that it can. */
     void whileFreeing(long bytes, Runnable task) {
-        long left = droppable().disk() - bytes;
-        if (left >= 0) {
-            maxDiskBytes = left;
-            try {
-                task.run();
-            } finally {
-                maxDiskBytes = Long.MAX_VALUE;
-            }
+        maxDiskBytes = Math.max(0, droppable().disk() - bytes);
+        try {
+            task.run();
+        } finally {
+            maxDiskBytes = Long.MAX_VALUE;
         }
     }
 
@@ -95,7 +92,9 @@ final class HistoryBudget {
      */
     HistoryLimits addTo(HistoryLimits limits) {
         HistorySize budget = of(disk.recent());
-        if (configured == null && !droppable().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
+        if (configured == null
+                && !state.get().configs().isHalfFull()
+                && !droppable().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
             return limits;
         }
         return limits.withBudget(budget).byNamespace(isByNamespace());

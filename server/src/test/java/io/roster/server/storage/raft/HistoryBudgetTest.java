@@ -154,6 +154,18 @@ class HistoryBudgetTest {
     }
 
     @Test
+    @Tag("server")
+    void aPublishThatCanNeverFitErasesNoHistory() throws IOException {
+        diskSize = 16 * MIB;
+        open(MIB, RatisLog::open);
+        IntStream.range(0, 5).forEach(i -> publish("prod/orders", 2_000));
+
+        assertThatThrownBy(() -> publish("test/huge", 5 * MIB)).hasMessageContaining("is full");
+
+        assertThat(versions("prod/orders")).isEqualTo(5);
+    }
+
+    @Test
     void deletedConfigurationsUseUpNeitherTheMemoryNorAQuota() throws IOException {
         open(20_000, (directory, applier) -> new MemberLog(applier));
         IntStream.range(0, 5).forEach(i -> publish("prod/orders", 3));

@@ -85,6 +85,13 @@ record LogStart(
                 peers.compare(group);
                 peers.requireSame();
             }
+            if (isLate
+                    && hadLog
+                    && !needsLeader
+                    && !DiskSpace.shortage(use.directory()).isEmpty()) {
+                log.warn("the durable data may be stale: {}", DiskSpace.shortage(use.directory()));
+                return;
+            }
             if (isLate && !isCatchingUp() && !(needsLeader && isUsable.getAsBoolean())) {
                 if (hadLog) {
                     log.warn("the durable data may be stale: the members that have it do not form a quorum");
