@@ -102,14 +102,12 @@ public final class ConfigMapper {
         StoredConfigCommand.Builder stored = stored(command).toBuilder();
         HistorySize budget = limits.budget();
         if (budget != null) {
-            stored.getBudgetBuilder()
-                    .setMemory(budget.memory())
-                    .setDisk(budget.disk())
-                    .setByNamespace(limits.isByNamespace());
+            stored.getBudgetBuilder().setMemory(budget.memory()).setDisk(budget.disk());
         }
         return stored.setMaxVersions(limits.versions())
                 .setMaxAgeMs(limits.ageMs())
                 .setKeepsDeleted(limits.keepsDeleted())
+                .setByNamespace(limits.isByNamespace())
                 .build();
     }
 
@@ -125,7 +123,7 @@ public final class ConfigMapper {
                         stored.getMaxAgeMs(),
                         stored.getKeepsDeleted(),
                         budget,
-                        stored.getBudget().getByNamespace());
+                        stored.getByNamespace());
     }
 
     private static StoredConfigCommand stored(ConfigCommand command) {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import io.roster.proto.storage.v1.StoredHistoryBudget;
+import io.roster.proto.storage.v1.StoredConfigCommand;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.config.HistoryLosses;
 import io.roster.server.config.HistorySize;
@@ -31,7 +31,7 @@ final class HistoryBudget {
     private static final int LOG_EVERY_SECONDS = 60;
 
     private static final int BY_NAMESPACE_VERSION = FormatVersions.KNOWN.of(
-            StoredHistoryBudget.getDescriptor().findFieldByNumber(StoredHistoryBudget.BY_NAMESPACE_FIELD_NUMBER));
+            StoredConfigCommand.getDescriptor().findFieldByNumber(StoredConfigCommand.BY_NAMESPACE_FIELD_NUMBER));
 
     private final @Nullable HistorySize configured;
     private final Supplier<DurableState> state;
