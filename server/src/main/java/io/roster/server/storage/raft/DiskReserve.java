@@ -49,6 +49,9 @@ final class DiskReserve {
     /** If the configurations have not changed, a cleanup that has freed too little is repeated after this time. */
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A round drops nothing if the end of a snapshot has made room for a moment. */
+    private static final int MAX_IDLE_ROUNDS = 3;
+
     private final DataDisk disk;
     private final LogApplier applier;
     private final ReopeningLog commands;
@@ -147,24 +150,30 @@ final class DiskReserve {
         var unused = measure();
         budget.onSecond();
         cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
-        problem = historyCanYield(PUBLISH_BYTES) ? "" : shortage(PUBLISH_BYTES);
+        Room room = measure();
+        problem = historyCanYield(room, PUBLISH_BYTES) ? "" : shortage(room, PUBLISH_BYTES);
     }
 
-    /** Returns why there is no room for these bytes; empty if there is. */
+    /**
+     * Returns why there is no room for these bytes; empty if there is. A snapshot may begin at any time and take space,
+     * so each decision rests on one measurement.
+     */
     private synchronized String makeRoom(long bytes) {
         cleanUp(bytes);
+        Room room = measure();
+        int idleRounds = 0;
         // The estimate of what a version frees may be too high, so this goes on for as long as it drops something.
-        long before = Long.MAX_VALUE;
-        while (historyCanYield(bytes) && budget.droppable().disk() < before) {
-            before = budget.droppable().disk();
-            budget.whileFreeing(bytes - measure().here(), () -> cleanUp(bytes));
+        while (historyCanYield(room, bytes) && idleRounds < MAX_IDLE_ROUNDS) {
+            long before = budget.droppable().disk();
+            budget.whileFreeing(bytes - room.here(), () -> cleanUp(bytes));
+            idleRounds = budget.droppable().disk() < before ? 0 : idleRounds + 1;
+            room = measure();
         }
-        return shortage(bytes);
+        return shortage(room, bytes);
     }
 
     /** Whether these bytes do not fit, but may without history. A publish that is too large anyway must not erase it. */
-    private boolean historyCanYield(long bytes) {
-        Room room = measure();
+    private boolean historyCanYield(Room room, long bytes) {
         long missing = bytes - room.here();
         long history = budget.droppable().disk();
         if (missing <= 0 || history == 0 || room.ofQuorum() < bytes) {
@@ -173,8 +182,7 @@ final class DiskReserve {
         return missing <= history || dataBytes() - history + bytes <= DataDisk.hardLimit(disk.capacity());
     }
 
-    private String shortage(long bytes) {
-        Room room = measure();
+    private String shortage(Room room, long bytes) {
         if (room.here() < bytes) {
             return full("publishes leave room for a snapshot, drains and deletions, and only " + room.free()
                     + " bytes are free");
