@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -26,7 +27,8 @@ final class ImportOrder {
         }
         if (wanted.configServerOrder()) {
             String[] active = environment.getActiveProfiles();
-            if (active.length > 0) {
+            // Config Server's client asks for the profile "default" before it knows the others, and keeps that order.
+            if (Arrays.stream(active).anyMatch(profile -> !profile.equals("default"))) {
                 moveBefore(sources, Sources::isImport, ImportOrder::isDocumentOfProfile);
             }
             for (String profile : active.length == 0 ? environment.getDefaultProfiles() : active) {
