@@ -41,7 +41,7 @@ enum Variant {
     private static final String UNUSED_JARS = "bcprov|websocket";
 
     private static final String LIBRARY_JARS =
-            "datasource|chaos-monkey|aspect|restclient|boot-http-client|micrometer-(core|jakarta|metrics|tracing)|boot-micrometer";
+            "datasource|chaos-monkey|aspect|micrometer-(core|jakarta|metrics|tracing)|boot-micrometer";
 
     @SuppressWarnings("ImmutableEnumChecker")
     final List<Setting> settings;
