@@ -8,6 +8,8 @@ package io.roster.it.eureka.oracle;
  */
 enum Difference {
     OLDER_REGISTRATION("A registration has an older `lastDirtyTimestamp` than the one before"),
+    STALE_STATUS(
+            "A heartbeat has the `lastDirtyTimestamp` of the registration but another status, and there is no override"),
     STUCK_STATUS("An instance that is `UP` registers as `OUT_OF_SERVICE`, or the reverse"),
     REMOVED_OVERRIDE("You remove a status override without giving a status"),
     SHARED_ID("Two applications have the same instance ID, and one has a status override"),

@@ -90,6 +90,9 @@ class EurekaOracleIT {
                         status,
                         "UP",
                         "DOWN");
+            case STALE_STATUS ->
+                new Example(
+                        List.of(Request.of("PUT /apps/A/a?status=DOWN&lastDirtyTimestamp=2")), "code", "200", "404");
             case STUCK_STATUS ->
                 new Example(
                         List.of(register(a -> a.put("status", "OUT_OF_SERVICE")), get), status, "UP", "OUT_OF_SERVICE");

@@ -72,9 +72,7 @@ final class Sequence {
         String status = instances.any(Instances.STATUSES);
         switch (registered.containsKey(slot) || random.nextInt(5) == 0 ? random.nextInt(10) : 0) {
             case 0, 1, 2 -> register(slot, instances.next(slot));
-            case 3 ->
-                compare(Request.of("PUT " + slot.path()
-                        + instances.any("", "?status=" + status + "&lastDirtyTimestamp=" + instances.clockMs())));
+            case 3 -> renew(slot);
             case 4, 5 -> compare(Request.of("PUT " + slot.path() + "/status?value=" + status));
             case 6 -> compare(Request.of("DELETE " + slot.path() + "/status?value=" + status));
             case 7 -> removeOverride(slot);
@@ -86,6 +84,17 @@ final class Sequence {
                 registered.remove(slot);
             }
         }
+    }
+
+    /** Avoids {@link Difference#STALE_STATUS}. */
+    private void renew(Slot slot) {
+        String status = Request.of("GET " + slot.path())
+                .sendTo(eureka)
+                .facts()
+                .getOrDefault("/instance/status", "UP")
+                .replace("\"", "");
+        compare(Request.of("PUT " + slot.path()
+                + instances.any("", "?status=" + status + "&lastDirtyTimestamp=" + instances.clockMs())));
     }
 
     /** Avoids {@link Difference#STUCK_STATUS}. */
