@@ -95,7 +95,7 @@ class ConfigAsCodeTest {
 
     @Test
     void anExportWithUncheckedTextImportsAgain() throws IOException {
-        server.put("a.json --type text", "{/* comment */}");
+        server.put("a.json --type text", "{unquoted}");
         server.run(0, "config export " + folder.resolve("all.zip"));
         server.nextNamespace();
 
