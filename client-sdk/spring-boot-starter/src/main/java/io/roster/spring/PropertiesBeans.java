@@ -40,7 +40,7 @@ final class PropertiesBeans {
 
     /**
      * Whether other beans get another object than the one that was bound: a wrapper, a decorator, the product of a
-     * factory bean, or a proxy that hides its target. Nobody knows which values that object has copied.
+     * factory bean, or a proxy that hides its target. That object may hold copies of the old values.
      */
     @SuppressWarnings("ReferenceEquality")
     static boolean isReplaced(ConfigurableApplicationContext owner, ConfigurationPropertiesBean bean) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The history budget takes from whoever has the most to drop. */
+/** The history budget drops from the namespace with the most history first. */
 class NamespaceRankingTest {
 
     private static final HistoryLimits UNLIMITED =
