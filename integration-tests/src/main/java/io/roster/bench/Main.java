@@ -17,6 +17,7 @@ import io.roster.bench.result.Round;
 import io.roster.bench.result.Spread;
 import io.roster.bench.result.Table;
 import io.roster.bench.result.Times;
+import io.roster.bench.stall.SlowPushes;
 import io.roster.bench.wire.ClientLoops;
 import io.roster.bench.wire.HttpProtocol;
 import io.roster.bench.wire.NacosProtocol;
@@ -151,6 +152,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, RunnerException {
         checkOther();
+        prepareSlowPushes();
         if ("jmh".equals(workload)) {
             new Runner(new OptionsBuilder()
                             .include("io\\.roster\\.bench\\.micro")
@@ -280,6 +282,24 @@ public final class Main implements Callable<Integer> {
         } else if (!servers.areLaunched()) {
             throw new BenchException("--vs: " + other + " with --target (expected: ceiling, or no --target)");
         }
+    }
+
+    private void prepareSlowPushes() {
+        Path file = plan.slowPushes();
+        if (file == null) {
+            return;
+        }
+        if (!Set.of("churn", StreamsRun.NAME).contains(workload)
+                || other != null
+                || !servers.canBeRepeated()
+                || !Files.exists(Path.of("/proc/self/schedstat"))) {
+            throw new BenchException(
+                    "--slow-pushes (expected: churn or streams on Linux, without --vs, --nodes and --target)");
+        }
+        if (Files.isDirectory(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
+            throw new BenchException("--slow-pushes: " + file + " (expected: a file in a writable directory)");
+        }
+        servers.addJvmOptions(SlowPushes.JVM_OPTIONS);
     }
 
     private void checkCeiling() {

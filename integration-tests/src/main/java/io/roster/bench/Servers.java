@@ -116,6 +116,11 @@ final class Servers {
         serverArguments.addAll(0, options);
     }
 
+    /** The JVMs of the next servers get these options, too. */
+    void addJvmOptions(List<String> options) {
+        jvmArguments.addAll(0, options);
+    }
+
     /** Whether the harness starts the measured server itself. */
     boolean areLaunched() {
         return target == null;
@@ -284,7 +289,8 @@ final class Servers {
         List<String> command = new ArrayList<>(jvmArguments);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), CeilingServer.class.getName()));
         boolean isHttp = wire.portOffset() != WireProtocol.GRPC_OFFSET;
-        command.addAll(new CeilingOptions(port, ceilingLoops, isHttp, followers, tlsFiles()).arguments());
+        command.addAll(
+                new CeilingOptions(port, ceilingLoops, isHttp, followers, ServerData.of(port), tlsFiles()).arguments());
         return ServerProcess.launch(command, Map.of(), port, ProgramFile.path());
     }
 

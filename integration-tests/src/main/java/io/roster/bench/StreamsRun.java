@@ -83,10 +83,11 @@ final class StreamsRun {
                 : "Round " + (finishedRounds - warmup) + " of " + plan.rounds(1);
         progress(String.format(
                 Locale.ROOT,
-                "%s: subscribers got %,.0f updates, half of them within %.1f ms.",
+                "%s: subscribers got %,.0f updates, half of them within %.1f ms%s.",
                 name,
                 round.figures().getOrDefault(Figure.CHANGES_SEEN, 0.0),
-                round.figures().getOrDefault(Figure.P50, 0.0) / 1_000));
+                round.figures().getOrDefault(Figure.P50, 0.0) / 1_000,
+                Table.pauseMark(round)));
     }
 
     private static void progress(String line) {

@@ -10,12 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,11 +109,34 @@ class BenchIT {
         assertThat(rounds(server, "RECEIVED_PER_OPERATION")).hasSize(ROUNDS).allMatch(bytes -> bytes > 100);
     }
 
-    @Test
-    void allClientsReturnAfterEachOutage() throws IOException, InterruptedException {
-        JsonNode server = run(0, "outage", "--wire=nacos").get(0).path("server");
+    /** Each subscription gets its first list, and a client that returns with the same instance causes no further push. */
+    @ParameterizedTest
+    @ValueSource(strings = {"outage", "outage-warm"})
+    void allClientsReturnAfterEachOutage(String workload) throws IOException, InterruptedException {
+        JsonNode result = run(0, workload, "--wire=nacos", "--vs=ceiling").get(0);
 
-        assertThat(rounds(server, "TIME_AFTER_START")).hasSize(ROUNDS).allMatch(ms -> ms > 0);
+        for (String series : List.of("server", "baseline")) {
+            assertThat(rounds(result.path(series), "TIME_AFTER_START"))
+                    .hasSize(ROUNDS)
+                    .allMatch(ms -> ms > 0);
+            assertThat(rounds(result.path(series), "PUSHES_PER_CLIENT"))
+                    .hasSize(ROUNDS)
+                    .allMatch(pushes -> pushes > 0 && pushes <= 3);
+        }
+    }
+
+    /** Without a warm-up, the first pushes wait for classes to load. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void eachSlowPushIsListedWithItsCause() throws IOException, InterruptedException {
+        Path file = directory.resolve("slow.csv");
+
+        runOne("churn", "--slow-pushes=" + file);
+
+        List<String> lines = Files.readAllLines(file);
+        assertThat(lines).first().isEqualTo("due_s,latency_ms,cause");
+        assertThat(lines.subList(1, lines.size())).allMatch(line -> line.matches("[0-9.]+,[0-9.]+,[a-z][^,]+"));
+        assertThat(output()).content().contains(String.format(Locale.ROOT, "%n%,d of ", lines.size() - 1));
     }
 
     /** Beside a Eureka server if the profile {@code peers} has fetched it. */

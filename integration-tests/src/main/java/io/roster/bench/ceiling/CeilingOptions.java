@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param loops the number of event loops
  * @param isHttp whether the clients use HTTP instead of gRPC
  * @param followers the ports of other ceiling servers that receive all changes, as the other members of a cluster do
+ * @param data the directory in which it keeps the recorded responses for its next start
  * @param tls the certificate and its key, or null for plain text
  */
 public record CeilingOptions(
@@ -24,6 +25,7 @@ public record CeilingOptions(
         int loops,
         boolean isHttp,
         List<Integer> followers,
+        Path data,
         @Nullable TlsFiles tls) {
 
     /** The distance from the port for the measured clients to the one for recorded responses and for changes. */
@@ -35,7 +37,8 @@ public record CeilingOptions(
                 String.valueOf(port),
                 String.valueOf(loops),
                 String.valueOf(isHttp),
-                followers.stream().map(String::valueOf).collect(Collectors.joining(","))));
+                followers.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                data.toString()));
         if (tls != null) {
             arguments.add(tls.certificate().toString());
             arguments.add(tls.key().toString());
@@ -44,9 +47,9 @@ public record CeilingOptions(
     }
 
     static CeilingOptions parse(String[] arguments) {
-        TlsFiles tls = arguments.length < 6
+        TlsFiles tls = arguments.length < 7
                 ? null
-                : new TlsFiles(Path.of(arguments[4]), Path.of(arguments[5]), null, TlsFiles.ClientAuth.NONE);
+                : new TlsFiles(Path.of(arguments[5]), Path.of(arguments[6]), null, TlsFiles.ClientAuth.NONE);
         return new CeilingOptions(
                 Integer.parseInt(arguments[0]),
                 Integer.parseInt(arguments[1]),
@@ -55,6 +58,7 @@ public record CeilingOptions(
                         .filter(follower -> !follower.isEmpty())
                         .map(Integer::valueOf)
                         .toList(),
+                Path.of(arguments[4]),
                 tls);
     }
 }

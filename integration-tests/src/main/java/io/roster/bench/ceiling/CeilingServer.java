@@ -25,8 +25,12 @@ import io.roster.bench.process.LogLevel;
 import io.roster.bench.wire.RawMessages;
 import io.roster.server.security.tls.TlsFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,6 +85,7 @@ public final class CeilingServer {
 
     /** Opens the port for uploads first: the harness uses it as soon as the other one is open. */
     private void run() throws IOException, InterruptedException {
+        restoreResponses();
         var uploads = grpc(options.port() + CeilingOptions.UPLOAD_OFFSET)
                 .addService(uploads())
                 .build()
@@ -91,6 +96,23 @@ public final class CeilingServer {
             listenForGrpc();
         }
         uploads.awaitTermination();
+    }
+
+    private void restoreResponses() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(Files.createDirectories(options.data()))) {
+            for (Path file : files) {
+                ceiling.add(RecordedResponse.decode(Files.readAllBytes(file)));
+            }
+        }
+    }
+
+    private void onUploaded(RecordedResponse response) {
+        ceiling.add(response);
+        try {
+            Files.write(options.data().resolve(Integer.toHexString(response.kind())), response.encoded());
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     private static InetSocketAddress address(int port) {
@@ -146,7 +168,7 @@ public final class CeilingServer {
     private ServerServiceDefinition uploads() {
         return ServerServiceDefinition.builder("roster.bench.Ceiling")
                 .addMethod(UPLOAD, ServerCalls.asyncUnaryCall((recorded, replies) -> {
-                    ceiling.add(RecordedResponse.decode(recorded));
+                    onUploaded(RecordedResponse.decode(recorded));
                     replies.onNext(new byte[0]);
                     replies.onCompleted();
                 }))

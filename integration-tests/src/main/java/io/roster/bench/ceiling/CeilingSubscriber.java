@@ -36,6 +36,11 @@ final class CeilingSubscriber {
         return services;
     }
 
+    /** Sends a message that belongs to no change. */
+    void send(PreparedMessage message) {
+        call.sendMessage(message);
+    }
+
     /** The client reads again. */
     void onReady() {
         while (!waiting.isEmpty() && call.isReady()) {

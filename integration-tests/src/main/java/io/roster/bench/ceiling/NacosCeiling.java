@@ -124,6 +124,7 @@ final class NacosCeiling extends ServerTransportFilter {
             CeilingSubscriber subscriber = state(call).subscriber;
             if (kind == SUBSCRIBE && subscriber != null) {
                 ceiling.here().subscribe(service(request), subscriber);
+                responses.subList(1, responses.size()).forEach(subscriber::send);
             } else if (kind == INSTANCE && NacosFrame.contains(request, REGISTERS)) {
                 ceiling.onRegistered(() -> service(request));
             }

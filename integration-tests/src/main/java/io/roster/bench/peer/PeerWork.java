@@ -86,11 +86,13 @@ public record PeerWork(String name, int nodes, String workload, Plan sizes, List
                 "streams-" + count / 1_000 + "k",
                 1,
                 "churn",
-                Plan.of(100, Math.max(1, count / 10), 5, 10, 4, 3, 5)
+                Plan.of(100, Math.max(1, count / 10), 5, 10, 4, 9, 5)
                         .withStreams(count, Math.max(1, count / MAX_CONNECTIONS), CHANGES_PER_SECOND),
                 List.of(
                         new PeerFigure("push latency p50, ms", Figure.P50, US_TO_MS),
-                        new PeerFigure("push latency p99, ms", Figure.P99, US_TO_MS),
+                        new PeerFigure("push latency p99, ms", Figure.OVERALL_P99, US_TO_MS),
+                        new PeerFigure("rounds with a load generator's pause", Figure.PAUSED_ROUNDS, 1),
+                        new PeerFigure("push latency p99 in the other rounds, ms", Figure.UNPAUSED_P99, US_TO_MS),
                         new PeerFigure("server CPU, % of a core", Figure.SERVER_CPU, PERCENT),
                         new PeerFigure("server RSS, MiB", Figure.RSS, 1),
                         new PeerFigure("live heap, MiB", Figure.HEAP, 1),

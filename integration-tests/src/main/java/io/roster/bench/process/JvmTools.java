@@ -59,6 +59,11 @@ public final class JvmTools {
         return at < 0 ? OptionalDouble.empty() : OptionalDouble.of(Double.parseDouble(values.get(at)));
     }
 
+    /** Runs a diagnostic command of {@code jcmd}. */
+    public void command(String command) {
+        run("jcmd", String.valueOf(pid), command);
+    }
+
     /** The options that tune the JVM, without the path of a CDS archive. */
     public Set<String> options() {
         return ProcessHandle.of(pid).flatMap(process -> process.info().arguments()).stream()

@@ -41,6 +41,11 @@ public record Round(Map<Figure, Double> figures, Histogram latency, Set<Figure> 
         return new Round(more, latency, sparse);
     }
 
+    /** Whether the load generator had a GC pause, which counts in the latencies. */
+    boolean hasClientPause() {
+        return figures.getOrDefault(Figure.CLIENT_PAUSE, 0.0) > 0;
+    }
+
     /** A copy of this round with the p99 of some latencies. */
     public Round withP99(Figure figure, AbstractHistogram samples) {
         return withTail(figure, samples, 99);

@@ -30,6 +30,23 @@ public record Series(String name, List<Round> rounds) {
         return new Series(name, rounds.stream().map(Round::forTables).toList());
     }
 
+    /**
+     * Adds to the last round the p99 of all rounds together, if they have watched the load generator's pauses. The median
+     * of their own p99 would hide a stall that comes less often than in every second round.
+     */
+    public Series withOverallP99() {
+        List<Round> all = new ArrayList<>(rounds);
+        Round last = all.remove(all.size() - 1);
+        if (!last.figures().containsKey(Figure.CLIENT_PAUSE)) {
+            return this;
+        }
+        List<Round> unpaused =
+                rounds.stream().filter(round -> !round.hasClientPause()).toList();
+        last = last.withP99(Figure.OVERALL_P99, latency()).with(Figure.PAUSED_ROUNDS, rounds.size() - unpaused.size());
+        all.add(unpaused.isEmpty() ? last : last.withP99(Figure.UNPAUSED_P99, new Series(name, unpaused).latency()));
+        return new Series(name, all);
+    }
+
     /** The median and range of each figure. */
     public Map<Figure, Spread> spreads() {
         Map<Figure, Spread> spreads = new EnumMap<>(Figure.class);

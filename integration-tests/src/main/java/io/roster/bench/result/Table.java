@@ -50,9 +50,19 @@ public final class Table {
     /** The most important figures of a round in one line, to show progress. */
     public static String summary(Round round) {
         return SUMMARY.stream()
-                .filter(round.forTables().figures()::containsKey)
-                .map(figure -> label(figure) + ' ' + number(round.figures().getOrDefault(figure, 0.0)))
-                .collect(Collectors.joining("; "));
+                        .filter(round.forTables().figures()::containsKey)
+                        .map(figure ->
+                                label(figure) + ' ' + number(round.figures().getOrDefault(figure, 0.0)))
+                        .collect(Collectors.joining("; "))
+                + pauseMark(round);
+    }
+
+    /** A remark for a round in which the load generator has paused, or empty. */
+    public static String pauseMark(Round round) {
+        return round.hasClientPause()
+                ? " (the load generator paused for " + number(round.figures().getOrDefault(Figure.CLIENT_PAUSE, 0.0))
+                        + " ms)"
+                : "";
     }
 
     static String label(Figure figure) {

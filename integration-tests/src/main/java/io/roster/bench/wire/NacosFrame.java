@@ -17,6 +17,8 @@ public final class NacosFrame {
     private static final byte[] IP = "\"ip\":".getBytes(StandardCharsets.UTF_8);
     private static final byte[] DATA_ID = "\"dataId\"".getBytes(StandardCharsets.UTF_8);
 
+    private static final byte[] NOTIFY = "NotifySubscriberRequest".getBytes(StandardCharsets.UTF_8);
+
     /** The type stands in this many bytes at the start of a message. */
     private static final int HEAD_BYTES = 160;
 
@@ -50,6 +52,11 @@ public final class NacosFrame {
     /** Whether a message has the given type. */
     static boolean is(byte[] message, byte[] type) {
         return indexOf(message, type, HEAD_BYTES) >= 0;
+    }
+
+    /** Whether a list came on the stream, and not in the reply to a subscription. */
+    public static boolean isPushed(byte[] list) {
+        return is(Gzip.head(list), NOTIFY);
     }
 
     static boolean isSuccess(byte[] reply) {

@@ -69,6 +69,7 @@ final class ChurnTrial implements Trial {
         RequestStats answers = new RequestStats(group.wire());
         RequestStats seen = new RequestStats(group.wire());
         propagation.recordInto(seen);
+        propagation.onRound();
         Measurement measurement = server.measurement(group);
         long untilNs = System.nanoTime() + (long) (seconds * 1e9);
         List<RequestSequence> sequences = new ArrayList<>();
@@ -118,5 +119,6 @@ final class ChurnTrial implements Trial {
     public void close() {
         subscribing.close();
         group.close();
+        propagation.close();
     }
 }

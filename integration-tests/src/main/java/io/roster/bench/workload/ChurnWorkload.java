@@ -10,13 +10,16 @@ import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestSequence;
 import io.roster.bench.load.RequestStats;
+import io.roster.bench.stall.SlowPushes;
 import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Lifetime;
 import io.roster.bench.wire.Listed;
 import io.roster.bench.workload.ChurnRequests.Place;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes many services at a fixed rate. Measures the time from when a change was due until each subscriber sees it,
@@ -90,7 +93,7 @@ final class ChurnWorkload implements Workload {
                     .subscribe(names, streams, subscribersEach);
         }
         Violations violations = new Violations();
-        PropagationTimer propagation = new PropagationTimer(group.wire(), violations);
+        PropagationTimer propagation = new PropagationTimer(group.wire(), violations, slowPushes(server, plan));
         CheckedSubscribers subscribers = CheckedSubscribers.connect(
                 subscribing, names, streams, subscribersEach, violations, propagation::listenerFor);
         return new ChurnTrial(
@@ -105,6 +108,11 @@ final class ChurnWorkload implements Workload {
                 rate,
                 seconds,
                 plan.seed());
+    }
+
+    private static @Nullable SlowPushes slowPushes(MeasuredServer server, Plan plan) {
+        Path file = plan.slowPushes();
+        return file == null ? null : new SlowPushes(file, server.pid(), plan.warmup(new ChurnWorkload().warmup(plan)));
     }
 
     private static List<List<Place>> places(int publishers, int services, int instances) {

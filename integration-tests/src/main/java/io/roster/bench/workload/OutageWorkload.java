@@ -3,6 +3,7 @@
 package io.roster.bench.workload;
 
 import io.roster.bench.load.BenchException;
+import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestStats;
 import io.roster.bench.process.ServerProcess;
 import io.roster.bench.process.Usage;
@@ -11,20 +12,23 @@ import io.roster.bench.result.Round;
 import io.roster.bench.wire.NacosProtocol;
 import io.roster.bench.wire.WireProtocol;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Restarts all servers at once under {@link NacosApplications}. The applications return as soon as all servers accept
  * connections, without the backoff of a real client, so the time is that of the servers.
+ *
+ * @param isWarm whether the servers keep running instead, which shows what the same return costs in compiled code
  */
-final class OutageWorkload implements Workload {
+record OutageWorkload(boolean isWarm) implements Workload {
 
     private static final int CONTENT_LENGTH = 1_024;
 
     @Override
     public String name() {
-        return "outage";
+        return isWarm ? "outage-warm" : "outage";
     }
 
     @Override
@@ -33,8 +37,13 @@ final class OutageWorkload implements Workload {
     }
 
     @Override
-    public boolean hasCeiling() {
-        return false;
+    public boolean hasNacosApplications() {
+        return true;
+    }
+
+    @Override
+    public int listLength(Plan plan) {
+        return plan.instances(10);
     }
 
     @Override
@@ -44,7 +53,7 @@ final class OutageWorkload implements Workload {
 
     @Override
     public int warmup(Plan plan) {
-        return 0;
+        return isWarm ? 3 : 0;
     }
 
     @Override
@@ -58,38 +67,76 @@ final class OutageWorkload implements Workload {
             throw new BenchException("--target (expected: none, because this workload restarts servers)");
         }
         var applications =
-                new NacosApplications(server, plan.services(500), plan.instances(10), "x".repeat(CONTENT_LENGTH));
-        return new Restarts(server.wire(), new ArrayList<>(server.members()), applications);
+                new NacosApplications(server, plan.services(500), listLength(plan), "x".repeat(CONTENT_LENGTH));
+        return new Returns(server.wire(), new ArrayList<>(server.members()), applications, isWarm);
     }
 
     /** @param members the processes that run now */
-    private record Restarts(WireProtocol wire, List<ServerProcess> members, NacosApplications applications)
+    private record Returns(
+            WireProtocol wire, List<ServerProcess> members, NacosApplications applications, boolean isWarm)
             implements Trial {
 
         @Override
         public Round run() {
+            return isWarm ? reconnect() : restart();
+        }
+
+        private Round reconnect() {
+            List<ClientGroup> former = applications.abandon();
+            try {
+                return measureReturn(System.nanoTime(), serverCpuMs());
+            } finally {
+                former.forEach(ClientGroup::close);
+                QuietPeriod.await();
+            }
+        }
+
+        private Round restart() {
             members.forEach(ServerProcess::end);
             members.forEach(ServerProcess::close);
             applications.close();
             long startNs = System.nanoTime();
             members.replaceAll(ServerProcess::launchAgain);
             members.forEach(ServerProcess::awaitListening);
+            return measureReturn(startNs, 0);
+        }
+
+        private Round measureReturn(long startNs, double startCpuMs) {
             long listeningNs = System.nanoTime();
-            applications.connect();
+            double listeningCpuMs = serverCpuMs();
+            long ownPid = ProcessHandle.current().pid();
+            double ownCpuMs = cpuMs(ownPid);
+            NacosApplications.Arrivals arrivals = applications.connect();
             long backNs = System.nanoTime();
-            List<Usage> usages =
-                    members.stream().map(member -> Usage.of(member.pid())).toList();
-            return new Round(
-                    Map.of(
-                            Figure.TIME,
-                            (backNs - startNs) / 1e6,
-                            Figure.TIME_AFTER_START,
-                            (backNs - listeningNs) / 1e6,
-                            Figure.STARTUP_CPU,
-                            usages.stream().mapToDouble(Usage::cpuSeconds).sum() * 1e3,
-                            Figure.RSS_AFTER,
-                            usages.stream().mapToLong(Usage::rssBytes).max().orElseThrow() / (double) (1 << 20)),
-                    new RequestStats(wire).latency());
+            double backCpuMs = serverCpuMs();
+
+            Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+            figures.put(Figure.TIME, (backNs - startNs) / 1e6);
+            figures.put(Figure.TIME_AFTER_START, (backNs - listeningNs) / 1e6);
+            figures.put(Figure.STARTUP_CPU, backCpuMs - startCpuMs);
+            figures.put(Figure.RETURN_CPU, backCpuMs - listeningCpuMs);
+            figures.put(Figure.CLIENT_RETURN_CPU, cpuMs(ownPid) - ownCpuMs);
+            figures.put(Figure.RSS_AFTER, largestRssMib());
+            // The last pushes are still on their way.
+            QuietPeriod.await();
+            figures.putAll(arrivals.figures());
+            return new Round(figures, new RequestStats(wire).latency());
+        }
+
+        private double serverCpuMs() {
+            return members.stream().mapToDouble(member -> cpuMs(member.pid())).sum();
+        }
+
+        private static double cpuMs(long pid) {
+            return Usage.of(pid).cpuSeconds() * 1e3;
+        }
+
+        private double largestRssMib() {
+            return members.stream()
+                            .mapToLong(member -> Usage.of(member.pid()).rssBytes())
+                            .max()
+                            .orElseThrow()
+                    / (double) (1 << 20);
         }
 
         @Override

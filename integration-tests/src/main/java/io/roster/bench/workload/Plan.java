@@ -4,6 +4,7 @@ package io.roster.bench.workload;
 
 import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.WireProtocol;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,13 @@ public final class Plan {
     @Option(names = "--allocations", description = "Measure the bytes that the server allocates (register only).")
     private boolean measuresAllocations;
 
+    @Option(
+            names = "--slow-pushes",
+            paramLabel = "FILE",
+            description =
+                    "Write each push over 5 ms with its cause to this CSV file (churn and streams only, on Linux).")
+    private @Nullable Path slowPushes;
+
     @Option(names = "--seed", paramLabel = "NUMBER", description = "Seed of the random numbers. Default: 1.")
     private long seed = 1;
 
@@ -157,6 +165,7 @@ public final class Plan {
         plan.hasNewNames = hasNewNames;
         plan.measuresHeap = measuresHeap;
         plan.measuresAllocations = measuresAllocations;
+        plan.slowPushes = slowPushes;
         plan.seed = seed;
         return plan;
     }
@@ -228,6 +237,10 @@ public final class Plan {
 
     boolean measuresAllocations() {
         return measuresAllocations;
+    }
+
+    public @Nullable Path slowPushes() {
+        return slowPushes;
     }
 
     long seed() {

@@ -7,6 +7,7 @@ import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Lifetime;
+import io.roster.bench.wire.NacosProtocol;
 import io.roster.bench.wire.WireProtocol;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,6 +58,10 @@ final class ResponseRecorder {
         if (workload.isResuming() && wire.hasDiffs()) {
             removeListFromSubscription();
         }
+        if (workload.hasNacosApplications()) {
+            addToSubscription(push(publisher, wire.register(service, Address.of(0), Names.version(1))));
+            record(NacosProtocol.listen(List.of(service), ""), 0);
+        }
         if (wire.hasPushes() && workload.hasSubscribers(plan)) {
             recordPushes(publisher, service, listLength);
         }
@@ -86,6 +91,15 @@ final class ResponseRecorder {
         group.request(publisher, registration, () -> {});
         group.await(pushed, "a push");
         return received.get(0);
+    }
+
+    /** A Nacos server must also push the first list, because a client that has reconnected ignores the reply. */
+    private void addToSubscription(byte[] push) {
+        RecordedResponse subscribe = recorded.remove(recorded.size() - 1);
+        recorded.add(new RecordedResponse(
+                subscribe.kind(),
+                subscribe.hasSlots(),
+                List.of(subscribe.messages().get(0), push)));
     }
 
     /**

@@ -103,7 +103,7 @@ final class SeriesRun implements AutoCloseable {
             last = weighed(last);
         }
         rounds.add(last);
-        return new Series(server.name(), rounds);
+        return new Series(server.name(), rounds).withOverallP99();
     }
 
     @Override

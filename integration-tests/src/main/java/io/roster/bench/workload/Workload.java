@@ -48,6 +48,11 @@ public interface Workload {
         return true;
     }
 
+    /** Whether its clients are {@link NacosApplications}. */
+    default boolean hasNacosApplications() {
+        return false;
+    }
+
     /** Whether subscribers resume with lists that they already have. */
     default boolean isResuming() {
         return false;

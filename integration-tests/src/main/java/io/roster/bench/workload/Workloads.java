@@ -37,7 +37,8 @@ public final class Workloads {
             new FailoverWorkload(),
             new DurableFailoverWorkload(),
             new JoinWorkload(),
-            new OutageWorkload());
+            new OutageWorkload(/* isWarm= */ false),
+            new OutageWorkload(/* isWarm= */ true));
 
     private Workloads() {}
 
