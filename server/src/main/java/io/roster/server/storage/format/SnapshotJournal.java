@@ -18,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -40,6 +41,9 @@ public final class SnapshotJournal {
 
     /** The length of the intact frames. The next append overwrites whatever follows them. */
     private long size;
+
+    /** The file while it is open, positioned at {@link #size}. */
+    private @Nullable FileChannel appending;
 
     private long snapshotBytes;
 
@@ -69,6 +73,7 @@ public final class SnapshotJournal {
 
     /** Finds the entries that continue the snapshot, which must be intact. Later appends follow them. */
     public synchronized JournalEntries open() throws IOException {
+        closeFile();
         JournalEntries entries = JournalEntries.find(path, snapshot.header());
         size = entries.end();
         snapshotBytes = Files.size(snapshot.path());
@@ -77,6 +82,12 @@ public final class SnapshotJournal {
 
     /** Appends entries, which then survive the end of the process. After a failure, a compaction is needed. */
     public synchronized void append(Iterator<JournalEntry> entries) throws IOException {
+        appendKeepingOpen(entries);
+        closeFile();
+    }
+
+    /** Like {@link #append}, but for frequent appends: the file stays open until the caller's next {@link #force}. */
+    public synchronized void appendKeepingOpen(Iterator<JournalEntry> entries) throws IOException {
         if (hasCompactionFailed && size > 2 * compactedBytes()) {
             throw new IOException("the journal is full until a snapshot can be written");
         }
@@ -84,14 +95,8 @@ public final class SnapshotJournal {
     }
 
     private synchronized void write(Iterator<JournalEntry> entries) throws IOException {
-        try (FileChannel file = PrivateFiles.open(path)) {
-            if (file.size() < size) {
-                // The file was deleted or truncated.
-                size = 0;
-                keptFrom = 0;
-                hasGap = true;
-            }
-            file.truncate(size).position(size);
+        try {
+            FileChannel file = openAtEnd();
             if (size == 0 && Files.exists(snapshot.path())) {
                 write(file, checkpoint(snapshot.header(), 0));
             }
@@ -100,7 +105,37 @@ public final class SnapshotJournal {
             }
         } catch (IOException | RuntimeException | Error failure) {
             hasGap = true;
+            closeFile();
             throw failure;
+        }
+    }
+
+    private FileChannel openAtEnd() throws IOException {
+        if (appending != null && path.toFile().length() == size) {
+            return appending;
+        }
+        closeFile();
+        appending = PrivateFiles.open(path);
+        if (appending.size() < size) {
+            // The file was deleted or truncated.
+            size = 0;
+            keptFrom = 0;
+            hasGap = true;
+        }
+        return appending.truncate(size).position(size);
+    }
+
+    private synchronized void closeFile() {
+        try {
+            if (appending != null) {
+                appending.close();
+            }
+        } catch (IOException failure) {
+            // A network file system may report a failed write only now.
+            log.debug("cannot close {}", path, failure);
+            hasGap = true;
+        } finally {
+            appending = null;
         }
     }
 
@@ -120,9 +155,10 @@ public final class SnapshotJournal {
                 .build();
     }
 
-    /** Makes the entries survive a power failure. */
+    /** Makes the entries survive a power failure, and closes the file until the next append. */
     public void force() throws IOException {
         synchronized (this) {
+            closeFile();
             if (isForced) {
                 return;
             }
@@ -188,6 +224,7 @@ public final class SnapshotJournal {
     }
 
     private synchronized void dropCompacted() throws IOException {
+        closeFile();
         snapshotBytes = Files.size(snapshot.path());
         AtomicFiles.replace(path, path.resolveSibling(path.getFileName() + ".tmp"), draft -> {
             try (InputStream kept = Files.newInputStream(path);

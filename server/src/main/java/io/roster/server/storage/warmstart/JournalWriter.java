@@ -98,7 +98,7 @@ final class JournalWriter {
                 hasDropped = false;
             }
             if (!taken.isEmpty()) {
-                journal.append(Iterators.transform(taken.iterator(), JournalWriter::entry));
+                journal.appendKeepingOpen(Iterators.transform(taken.iterator(), JournalWriter::entry));
             }
             if (!isWhole) {
                 journal.onGap();

@@ -153,6 +153,37 @@ class SnapshotJournalTest {
         assertThat(saved()).containsExactly("ab");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOpenJournalThatIsDeletedOrTruncatedGetsTheNextEntry(boolean isDeleted) throws IOException {
+        journal.appendKeepingOpen(entry("b"));
+        if (isDeleted) {
+            Files.delete(journal.path());
+        } else {
+            Files.write(journal.path(), new byte[0]);
+        }
+
+        journal.appendKeepingOpen(entry("c"));
+
+        assertThat(saved()).containsExactly("a", "c");
+        assertThat(journal.needsCompaction()).isTrue();
+        journal.force();
+    }
+
+    @Test
+    void anOpenJournalContinuesInTheFileThatACompactionLeaves() throws IOException {
+        journal.appendKeepingOpen(entry("b"));
+        journal.compact(() -> {
+            journal.appendKeepingOpen(entry("c"));
+            return records("ab");
+        });
+        journal.appendKeepingOpen(entry("d"));
+        journal.appendKeepingOpen(entry("e"));
+
+        assertThat(saved()).containsExactly("ab", "c", "d", "e");
+        journal.force();
+    }
+
     @Test
     void theJournalDoesNotFillTheDiskWhileSnapshotsFail() throws IOException {
         Path obstacle = Files.createDirectories(folder.resolve("snapshot.tmp/obstacle"));
@@ -176,10 +207,14 @@ class SnapshotJournalTest {
     }
 
     private void append(String content) throws IOException {
-        journal.append(List.of(JournalEntry.newBuilder()
+        journal.append(entry(content));
+    }
+
+    private static Iterator<JournalEntry> entry(String content) {
+        return List.of(JournalEntry.newBuilder()
                         .addRecords(records(content).next())
                         .build())
-                .iterator());
+                .iterator();
     }
 
     private static Iterator<Record> records(String content) {
