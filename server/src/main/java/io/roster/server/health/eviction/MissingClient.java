@@ -17,6 +17,7 @@ import io.roster.server.client.RemoteClients;
 import io.roster.server.client.Situation;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.state.Registration;
+import io.roster.server.health.probe.ClientAddresses;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class MissingClient {
     private static final long UNNOTICED_MS = 15_000;
 
     final Client client;
+    final ClientAddresses addresses;
     final Absence absence;
     final Kind kind;
 
@@ -56,8 +58,9 @@ final class MissingClient {
     /** Whether it was restored or has failed to reconnect, and has not registered its instances again. */
     boolean isAwaited;
 
-    MissingClient(Client client, Absence absence, long graceMs, String message, long nowMs) {
+    MissingClient(Client client, ClientAddresses addresses, Absence absence, long graceMs, String message, long nowMs) {
         this.client = client;
+        this.addresses = addresses;
         this.absence = absence;
         this.graceMs = graceMs;
         this.message = message;

@@ -21,6 +21,7 @@ import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
+import io.roster.server.health.probe.ClientAddresses;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -183,7 +184,9 @@ public final class MissingClients {
         if (former != null) {
             forget(former);
         }
-        MissingClient added = new MissingClient(client, absence, graceMs, message, loop.nowMs());
+        ClientAddresses addresses =
+                new ClientAddresses(client, registry.limits().checked());
+        MissingClient added = new MissingClient(client, addresses, absence, graceMs, message, loop.nowMs());
         missing.put(client, added);
         awaited += added.isAwaited ? 1 : 0;
         return added;
@@ -267,7 +270,7 @@ public final class MissingClients {
                 || !each.needsProbe()) {
             return;
         }
-        if (probes.probeMissing(each.client, ports -> onProbed(each, ports))) {
+        if (probes.probeMissing(each.addresses, ports -> onProbed(each, ports))) {
             each.nextProbeMs = Long.MAX_VALUE;
             // Not with the first probe: a client that runs has usually reconnected before the second one.
             if (each.ports != null) {
@@ -303,7 +306,7 @@ public final class MissingClients {
             return each.ports;
         }
         boolean mayBeOpen = each.hasAccepted() || loop.nowMs() - each.watchedMs < FIRST_PROBE_MS;
-        return mayBeOpen && each.needsProbe() && probes.canProbe(each.client) ? Ports.ACCEPT : Ports.UNKNOWN;
+        return mayBeOpen && each.needsProbe() && probes.canProbe(each.addresses) ? Ports.ACCEPT : Ports.UNKNOWN;
     }
 
     private void judge(MissingClient each) {

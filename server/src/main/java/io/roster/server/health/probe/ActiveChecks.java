@@ -103,13 +103,13 @@ public final class ActiveChecks {
      * @param done gets the result on the first loop
      * @return false if the client is exempt from crash detection
      */
-    public boolean probeMissing(Client client, Consumer<Ports> done) {
+    public boolean probeMissing(ClientAddresses addresses, Consumer<Ports> done) {
         CrashProbes probes = crashProbes;
-        Map<Address, HealthCheck> ports = portsOf(client);
+        Map<Address, HealthCheck> ports = portsOf(addresses);
         if (probes == null || ports.isEmpty()) {
             return false;
         }
-        probes.probe(client, ports, done);
+        probes.probe(addresses.client(), ports, done);
         return true;
     }
 
@@ -119,15 +119,12 @@ public final class ActiveChecks {
     }
 
     /** Whether crash detection applies to a client. */
-    public boolean canProbe(Client client) {
-        return !portsOf(client).isEmpty();
+    public boolean canProbe(ClientAddresses addresses) {
+        return !portsOf(addresses).isEmpty();
     }
 
-    private Map<Address, HealthCheck> portsOf(Client client) {
-        return crashProbes == null || !isOn()
-                ? Map.of()
-                : Objects.requireNonNullElse(
-                        ClientAddresses.of(client, registry.limits().checked()), Map.of());
+    private Map<Address, HealthCheck> portsOf(ClientAddresses addresses) {
+        return crashProbes == null || !isOn() ? Map.of() : Objects.requireNonNullElse(addresses.present(), Map.of());
     }
 
     /** See {@link io.roster.server.core.state.LeaseProbes}. */

@@ -13,20 +13,36 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The addresses at which the program of a client may be asked whether it runs. */
-final class ClientAddresses {
+/** The addresses at which the program of a client may be asked whether it runs. Used by one thread. */
+public final class ClientAddresses {
 
     /** A client with instances at more addresses may register them for other programs. */
     private static final int MOST = 3;
 
-    private ClientAddresses() {}
+    private final Client client;
+    private final CheckedNetworks networks;
+
+    /** A missing client is checked twice a second, and nearly always has one host, which is then parsed only once. */
+    private @Nullable String lastHost;
+
+    private boolean isLastAllowed;
+
+    public ClientAddresses(Client client, CheckedNetworks networks) {
+        this.client = client;
+        this.networks = networks;
+    }
+
+    Client client() {
+        return client;
+    }
 
     /**
      * The addresses to connect to, each with the health check that is used.
      *
      * @return null if there are too many, or one to which the server must not connect
      */
-    static @Nullable Map<Address, HealthCheck> of(Client client, CheckedNetworks networks) {
+    @Nullable
+    Map<Address, HealthCheck> present() {
         Map<Address, HealthCheck> checks = new LinkedHashMap<>(4);
         for (ClientRegistration registration : client.registrations()) {
             if (!(registration instanceof Registration claim)
@@ -36,10 +52,18 @@ final class ClientAddresses {
             InstanceKey key = claim.instance().key();
             HealthCheck check = claim.crashCheck();
             boolean isNew = checks.putIfAbsent(new Address(key.ip(), check.portOf(key)), check) == null;
-            if (!check.isSome() || (isNew && (checks.size() > MOST || !networks.allows(key.ip())))) {
+            if (!check.isSome() || (isNew && (checks.size() > MOST || !isAllowed(key.ip())))) {
                 return null;
             }
         }
         return checks;
+    }
+
+    private boolean isAllowed(String host) {
+        if (!host.equals(lastHost)) {
+            isLastAllowed = networks.allows(host);
+            lastHost = host;
+        }
+        return isLastAllowed;
     }
 }

@@ -113,7 +113,7 @@ final class FirstConnections {
             doctor.compare(client);
         }
         Map<Address, HealthCheck> addresses =
-                ClientAddresses.of(client, registry.limits().checked());
+                new ClientAddresses(client, registry.limits().checked()).present();
         if (addresses == null) {
             client.reachability(Reachability.State.UNKNOWN, Map.of());
             return;
