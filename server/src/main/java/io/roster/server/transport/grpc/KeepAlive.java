@@ -8,6 +8,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.transport.netty.Connections;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +27,15 @@ final class KeepAlive {
 
     /** The connections of a loop are checked in so many parts each second, so that no check takes long. */
     private static final int PARTS = 10;
+
+    /**
+     * Clients that have connected together stay due together, and a thousand pings at once would delay pushes by tens of
+     * milliseconds. So the pings of a part go out in up to this many slices, a millisecond apart.
+     */
+    private static final int PING_SLICES = 80;
+
+    /** Smaller slices would only wake the loop more often. */
+    private static final int MIN_PINGS_PER_SLICE = 12;
 
     /** The content of gRPC's own keepalive pings: gRPC logs a warning if a client answers another one. */
     private static final long PING = 0xDEAD;
@@ -70,18 +81,20 @@ final class KeepAlive {
 
     @SuppressWarnings("FutureReturnValueIgnored") // If the ping cannot be written, nothing arrives either.
     private static void ping(ChannelHandlerContext http2) {
-        ((Http2ConnectionHandler) http2.handler()).encoder().writePing(http2, false, PING, http2.newPromise());
-        http2.flush();
+        if (http2.channel().isOpen()) {
+            ((Http2ConnectionHandler) http2.handler()).encoder().writePing(http2, false, PING, http2.newPromise());
+            http2.flush();
+        }
     }
 
     /** A connection and the place of gRPC's handler in its pipeline. */
     private record Connection(GrpcConnection state, ChannelHandlerContext http2) {
 
-        /** Pings or closes a silent connection; called once a second. */
-        void check() {
+        /** Closes a silent connection, or adds it to those that are due for a ping; called once a second. */
+        void check(List<ChannelHandlerContext> due) {
             int silentS = state.countSilence();
             if (silentS == PING_AFTER_S) {
-                ping(http2);
+                due.add(http2);
             } else if (silentS >= PING_AFTER_S + PING_TIMEOUT_S) {
                 Connections.closeNow(http2.channel());
             }
@@ -93,6 +106,7 @@ final class KeepAlive {
 
         private final EventLoop loop;
         private final List<Connection> connections = new ArrayList<>();
+        private Iterator<ChannelHandlerContext> unpinged = Collections.emptyIterator();
         private int part;
 
         LoopConnections(EventLoop loop) {
@@ -101,12 +115,15 @@ final class KeepAlive {
         }
 
         private void checkNextPart() {
+            // A busy loop may not have finished them, and their timeouts are already running.
+            unpinged.forEachRemaining(KeepAlive::ping);
+            List<ChannelHandlerContext> due = new ArrayList<>();
             int from = connections.size() * part / PARTS;
             part = (part + 1) % PARTS;
             int until = part == 0 ? connections.size() : connections.size() * part / PARTS;
             for (int i = until - 1; i >= from; i--) {
                 if (connections.get(i).http2().channel().isOpen()) {
-                    connections.get(i).check();
+                    connections.get(i).check(due);
                 } else {
                     Connection last = connections.remove(connections.size() - 1);
                     if (i < connections.size()) {
@@ -114,6 +131,9 @@ final class KeepAlive {
                     }
                 }
             }
+            unpinged = due.iterator();
+            int sliceSize = Math.max(MIN_PINGS_PER_SLICE, 1 + due.size() / PING_SLICES);
+            loop.forEachInSlices(unpinged, sliceSize, KeepAlive::ping, () -> {});
         }
     }
 }

@@ -12,7 +12,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.roster.server.loop.ManualLoops;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeepAliveTest {
@@ -23,17 +25,18 @@ class KeepAliveTest {
     private static final int PING = 6;
 
     private final ManualLoops loops = new ManualLoops(1);
-    private final EmbeddedChannel channel = new EmbeddedChannel(new Http2ConnectionHandlerBuilder()
-            .server(true)
-            .frameListener(new Http2FrameAdapter())
-            .build());
+    private final KeepAlive keepAlive = new KeepAlive(loops.all());
+    private final EmbeddedChannel channel = connect();
 
-    @BeforeEach
-    void connect() {
-        KeepAlive keepAlive = new KeepAlive(loops.all());
+    private EmbeddedChannel connect() {
+        EmbeddedChannel channel = new EmbeddedChannel(new Http2ConnectionHandlerBuilder()
+                .server(true)
+                .frameListener(new Http2FrameAdapter())
+                .build());
         loops.get(0).runHere(() -> keepAlive.add(GrpcConnection.of(Attributes.EMPTY), channel));
         channel.writeInbound(Http2CodecUtil.connectionPrefaceBuf(), Unpooled.wrappedBuffer(SETTINGS));
         channel.releaseOutbound();
+        return channel;
     }
 
     @Test
@@ -69,7 +72,38 @@ class KeepAliveTest {
         assertThat(withoutHandler.isOpen()).isFalse();
     }
 
+    @Test
+    void clientsThatConnectedTogetherArePingedAFewAtATime() {
+        List<EmbeddedChannel> all = Stream.generate(this::connect).limit(500).toList();
+        loops.advance(8_000);
+
+        IntSummaryStatistics perMs = new IntSummaryStatistics();
+        for (int ms = 0; ms < 1_100; ms++) {
+            loops.advance(1);
+            perMs.accept(all.stream().mapToInt(KeepAliveTest::pings).sum());
+        }
+
+        assertThat(perMs.getSum()).isEqualTo(500);
+        assertThat(perMs.getMax()).isLessThan(20);
+    }
+
+    @Test
+    void aBusyLoopSendsEachPingByItsNextCheck() {
+        List<EmbeddedChannel> all = Stream.generate(this::connect).limit(500).toList();
+        loops.advance(8_000);
+
+        for (int turn = 0; turn < 11; turn++) {
+            loops.freeze(100);
+        }
+
+        assertThat(all).allMatch(each -> pings(each) == 1);
+    }
+
     private int pings() {
+        return pings(channel);
+    }
+
+    private static int pings(EmbeddedChannel channel) {
         int pings = 0;
         for (ByteBuf frame = channel.readOutbound(); frame != null; frame = channel.readOutbound()) {
             pings += frame.getByte(TYPE) == PING ? 1 : 0;
