@@ -5,7 +5,6 @@ package io.roster.server.migration.plan;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.roster.server.migration.sync.ValueMerge;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the side that no longer has the last value of a durable item that both had. Values are digests. Without such a value
- * nothing is removed. This side may also have lost the value, so {@link ValueMerge} decides. Thread: any; one at a time for each item.
+ * nothing is removed. This side may also have lost the value, so {@code ValueMerge} decides. Thread: any; one at a time for each item.
  */
 public final class SyncedDigests {
     public static final long ABSENT = 0;
