@@ -3,11 +3,11 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.SnapshotListener;
 import io.roster.server.loop.DelayHistogram;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.RisingClock;

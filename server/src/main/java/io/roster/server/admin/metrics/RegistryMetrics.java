@@ -3,8 +3,8 @@
 package io.roster.server.admin.metrics;
 
 import io.roster.server.client.PauseDetector;
+import io.roster.server.core.report.RegistryStats;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.RegistryStats;
 import io.roster.server.health.probe.AddressDoctor;
 import io.roster.server.health.probe.AddressProblem;
 import io.roster.server.loop.DelayHistogram;

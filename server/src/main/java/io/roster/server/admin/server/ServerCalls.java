@@ -12,7 +12,7 @@ import io.roster.server.client.StartupGrace;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
-import io.roster.server.core.state.HeldRemovals;
+import io.roster.server.core.report.HeldRemovals;
 import io.roster.server.core.state.Registry;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Role;

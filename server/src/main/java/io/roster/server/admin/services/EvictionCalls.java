@@ -171,7 +171,7 @@ public final class EvictionCalls {
         };
     }
 
-    private static HeldRemovals encoded(io.roster.server.core.state.HeldRemovals held) {
+    private static HeldRemovals encoded(io.roster.server.core.report.HeldRemovals held) {
         return HeldRemovals.newBuilder()
                 .setService(NativeEncoder.ref(held.service()))
                 .setExpected(held.expected())

@@ -4,6 +4,8 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.RemoteClient;
 import io.roster.server.client.SliceDigests;
+import io.roster.server.core.listener.ClaimListener;
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceSnapshot;

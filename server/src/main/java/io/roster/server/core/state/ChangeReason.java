@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.report.RemovalReason;
+
 /** Why the list of a service has changed. */
 public enum ChangeReason {
     /** A client has registered the instance, or other values for it. */

@@ -18,6 +18,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.RisingClock;
 import io.roster.server.outcome.RegistryException;

@@ -13,6 +13,7 @@ import io.roster.server.client.Situation;
 import io.roster.server.core.command.HealthCheckPolicy;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.model.Lease;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.loop.EventLoop;
 import java.util.Objects;
 import java.util.function.Supplier;

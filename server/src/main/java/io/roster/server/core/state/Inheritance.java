@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.listener.ServiceNamesListener;
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;

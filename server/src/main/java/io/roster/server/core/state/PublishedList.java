@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceSnapshot;

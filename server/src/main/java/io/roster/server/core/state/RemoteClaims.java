@@ -14,6 +14,7 @@ import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.command.TrafficRecord;
+import io.roster.server.core.listener.ClaimListener;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;

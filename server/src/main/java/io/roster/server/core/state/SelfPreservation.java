@@ -8,6 +8,8 @@ import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.report.HeldRemovals;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;

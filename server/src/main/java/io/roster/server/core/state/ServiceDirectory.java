@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.listener.ServiceNamesListener;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;

@@ -26,6 +26,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.SlowStart;
 import io.roster.server.core.model.TrafficPolicy;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;

@@ -17,6 +17,7 @@ import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.VipAddresses;
 import io.roster.server.core.model.VisibleInstance;
+import io.roster.server.core.report.RemovalReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -4,6 +4,7 @@ package io.roster.server.migration.sync;
 
 import io.roster.server.client.Client;
 import io.roster.server.core.command.EphemeralCommand;
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
@@ -12,7 +13,6 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.SnapshotListener;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.local.LocalServices;
 import io.roster.server.migration.source.Source;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.dns;
 
+import io.roster.server.core.listener.ServiceNamesListener;
 import io.roster.server.core.model.Lineage;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.ServiceNamesListener;
 import io.roster.server.security.AccessControl;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,8 +12,8 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.report.RegistryStats;
 import io.roster.server.core.state.Registry;
-import io.roster.server.core.state.RegistryStats;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
 

@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.report.OverrideView;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.Operator;
 import io.roster.server.fixture.RecordedAck;

@@ -4,6 +4,8 @@ package io.roster.server.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.report.RegistryStats;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.fixture.HeartbeatClient;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;

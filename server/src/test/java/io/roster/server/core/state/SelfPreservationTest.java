@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.server.core.command.HeldRemovalsDecision;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.View;
+import io.roster.server.core.report.HeldRemovals;
 import io.roster.server.fixture.HeartbeatClient;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.RecordedAck;

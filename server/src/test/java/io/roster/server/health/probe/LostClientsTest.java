@@ -6,7 +6,7 @@ import static io.roster.server.fixture.InstanceText.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.HealthCheck;
-import io.roster.server.core.state.RemovalReason;
+import io.roster.server.core.report.RemovalReason;
 import io.roster.server.fixture.HeartbeatClient;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;

@@ -27,7 +27,7 @@ import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficPolicy;
-import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.report.OverrideView;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;

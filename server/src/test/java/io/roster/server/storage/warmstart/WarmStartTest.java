@@ -24,7 +24,7 @@ import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
-import io.roster.server.core.state.OverrideView;
+import io.roster.server.core.report.OverrideView;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.property.Generator;
 import io.roster.server.property.Property;

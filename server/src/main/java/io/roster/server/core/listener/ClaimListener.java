@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.core.state;
+package io.roster.server.core.listener;
 
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -11,7 +11,7 @@ import io.roster.server.core.model.ServiceName;
  */
 public interface ClaimListener {
 
-    /** The {@link RegistryShard#claims} or the {@link RegistryShard#tombstones} of an instance have changed. */
+    /** The {@code RegistryShard.claims} or the {@code RegistryShard.tombstones} of an instance have changed. */
     void onChange(ServiceName service, InstanceKey key);
 
     /** All changes until now can be seen by readers. */

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.core.state;
+package io.roster.server.core.report;
 
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
