@@ -26,6 +26,7 @@ SPDX-License-Identifier: Apache-2.0
   <modules>
     <module>proto</module>
     <module>proto/server</module>
+    <module>server/registry</module>
     <module>server</module>
     <module>client-sdk</module>
     <module>client-sdk/bom</module>
@@ -144,6 +145,11 @@ SPDX-License-Identifier: Apache-2.0
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>roster-proto-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>roster-registry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -442,6 +448,32 @@ SPDX-License-Identifier: Apache-2.0
             </execution>
           </executions>
         </plugin>
+        <!-- The registry and the server each compile the registry's fixtures with their tests. A test jar would not exist in a
+             build with -Dmaven.test.skip, and Maven would still try to resolve it. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <id>registry-fixtures</id>
+              <goals>
+                <goal>add-test-source</goal>
+                <goal>add-test-resource</goal>
+              </goals>
+              <configuration>
+                <sources>
+                  <source>${maven.multiModuleProjectDirectory}/server/registry/src/fixtures/java</source>
+                </sources>
+                <resources>
+                  <resource>
+                    <directory>${maven.multiModuleProjectDirectory}/server/registry/src/fixtures/resources</directory>
+                  </resource>
+                </resources>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -571,7 +603,8 @@ SPDX-License-Identifier: Apache-2.0
                 <concat unless:set="roster.commit" destfile="${project.build.directory}/sources" binary="true">
                   <sort>
                     <fileset dir="${maven.multiModuleProjectDirectory}"
-                             includes="pom.xml server/pom.xml server/src/main/** proto/src/** proto/server/src/**"/>
+                             includes="pom.xml server/pom.xml server/src/main/** server/registry/pom.xml server/registry/src/main/**
+                                       proto/src/** proto/server/src/**"/>
                   </sort>
                 </concat>
                 <checksum unless:set="roster.commit" file="${project.build.directory}/sources" property="sources.digest"
@@ -764,7 +797,7 @@ SPDX-License-Identifier: Apache-2.0
               <propertyName>test.agent</propertyName>
               <destFile>${coverage.directory}/all.exec</destFile>
               <dataFile>${coverage.directory}/${coverage.name}.exec</dataFile>
-              <outputDirectory>${coverage.directory}/${coverage.name}</outputDirectory>
+              <outputDirectory>${coverage.directory}/${coverage.name}/${project.artifactId}</outputDirectory>
               <!-- Only these packages, because instrumented classes slow the start of each server. -->
               <includes>
                 <include>io/roster/server/core/**</include>

@@ -14,7 +14,14 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-SOURCE_ROOTS = [f"{module}/src/test/java" for module in ("server", "client-sdk", "integration-tests")]
+FIXTURES = "server/registry/src/fixtures/java"
+# The directories that each module compiles as its tests.
+SOURCE_ROOTS = [
+    ["server/registry/src/test/java", FIXTURES],
+    ["server/src/test/java", FIXTURES],
+    ["client-sdk/src/test/java"],
+    ["integration-tests/src/test/java"],
+]
 READERS_OF_ALL_FILES = ("DocumentationTest", "SuitesTest")
 NOT_CODE = (".md", ".png", ".svg")
 COMMENT_LINE = re.compile(r"\n *(?://|/\*|\*).*")
@@ -31,12 +38,16 @@ class Sources:
     def __init__(self) -> None:
         self.texts: dict[str, str] = {}
         self.direct_users: dict[str, set[str]] = defaultdict(set)
-        for root in SOURCE_ROOTS:
-            self.add_module(root)
+        for roots in SOURCE_ROOTS:
+            self.add_module(roots)
         self.tests = {path for path in self.texts if path.endswith(("Test.java", "IT.java"))}
 
-    def add_module(self, root: str) -> None:
-        paths = {".".join(file.relative_to(root).with_suffix("").parts): file for file in Path(root).rglob("*.java")}
+    def add_module(self, roots: list[str]) -> None:
+        paths = {
+            ".".join(file.relative_to(root).with_suffix("").parts): file
+            for root in roots
+            for file in Path(root).rglob("*.java")
+        }
         for name, file in paths.items():
             text = self.texts[str(file)] = COMMENT_LINE.sub("", file.read_text(encoding="utf-8"))
             package = name.rpartition(".")[0]

@@ -28,10 +28,10 @@ def short_name(name: str) -> str:
 
 
 def branches(run: str, column: str) -> Counter[str]:
-    """Sums a column of JaCoCo's report for each package directly below io.roster.server."""
+    """Sums a column of JaCoCo's reports for each package directly below io.roster.server."""
     sums: Counter[str] = Counter()
-    with (COVERAGE / run / "jacoco.csv").open(encoding="utf-8") as report:
-        for row in csv.DictReader(report):
+    for file in (COVERAGE / run).glob("*/jacoco.csv"):
+        for row in csv.DictReader(file.read_text(encoding="utf-8").splitlines()):
             sums[row["PACKAGE"].split(".")[3]] += int(row[column])
     return sums
 
@@ -103,7 +103,7 @@ def main() -> int:
         print("The slowest classes; most run beside others:")
         for owner, time in reports.seconds.most_common(SLOWEST):
             print(f"{time:6} s  {owner}")
-    if (COVERAGE / "all/jacoco.csv").exists():
+    if any(COVERAGE.glob("all/*/jacoco.csv")):
         print_coverage()
     for owner, detail in reports.skips:
         print(f"skipped: {owner} {detail}")

@@ -20,6 +20,10 @@ SPDX-License-Identifier: Apache-2.0
   <dependencies>
     <dependency>
       <groupId>io.roster</groupId>
+      <artifactId>roster-registry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
       <artifactId>roster-proto</artifactId>
     </dependency>
     <!-- Other registries' protocols, messages between servers, and saved data. -->
@@ -208,6 +212,10 @@ SPDX-License-Identifier: Apache-2.0
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

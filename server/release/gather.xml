@@ -43,7 +43,7 @@ The archive also gets target/archive, so that the manual can be followed without
 
   <target name="manual">
     <copy todir="target/root">
-      <fileset dir=".." includes="docs/**, ARCHITECTURE.md, CHANGELOG.md" excludes="docs/**/target/**"/>
+      <fileset dir=".." includes="docs/**, registry/README.md, ARCHITECTURE.md, CHANGELOG.md" excludes="docs/**/target/**"/>
       <fileset dir="archive" includes="README.md"/>
     </copy>
     <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>
@@ -57,8 +57,11 @@ The archive also gets target/archive, so that the manual can be followed without
       <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
     </replaceregexp>
     <!-- Links to files that only the repository has become text, with a path from its root. -->
-    <replaceregexp match="\]\((?:\.\./)?(?=release/|src/)" replace="](server/" flags="g" encoding="UTF-8">
-      <fileset dir="target/root" includes="*.md, docs/*.md"/>
+    <replaceregexp match="\]\((?=src/|pom\.xml)" replace="](server/registry/" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="registry/*.md"/>
+    </replaceregexp>
+    <replaceregexp match="\]\((?:\.\./)?(?=release/|src/|registry/(?!README))" replace="](server/" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="*.md, docs/*.md, registry/*.md"/>
     </replaceregexp>
     <replaceregexp match="\[([^\]]+)\]\((?:\.\./)*((?:\.github|client-sdk|integration-tests|proto(?!/roster/)|server)/[^)#]*|(?&lt;=\.\./\.\./)README\.md)[^)]*\)"
                    replace="\1 (`\2` in the sources)" flags="g" encoding="UTF-8">

@@ -37,6 +37,7 @@ import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.health.probe.CheckPeers;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.TokenKey;
@@ -123,7 +124,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         EventLoop loop = base.loops().all().get(0);
         LogProgress progress = new LogProgress(loop, base::logView);
         this.sharedLog = new SharedLog(membership, logMembers, progress, durable, loop);
-        this.configClients = new ConfigClients(membership, calls, progress, node.configClients());
+        this.configClients = new ConfigClients(membership, calls, progress, base.configClients());
         var questions = new OperatorQuestions(calls, membership, configClients);
         var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
         this.agreement = new MemberAgreement(known, membership, calls, durable, loop, base.workers());

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.admin.metrics.QueryCounts;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.dns.DnsServer;
 import io.roster.server.protocol.dns.DnsSettings;
 import io.roster.server.security.AccessControl;
@@ -21,19 +23,16 @@ import org.jspecify.annotations.Nullable;
 record DnsPort(InetSocketAddress address, DnsServer server) {
 
     /** Null if DNS is off. */
-    static @Nullable DnsPort of(ServerConfig config, RegistryNode node, AccessControl access) throws IOException {
+    static @Nullable DnsPort of(ServerConfig config, RegistryNode node, QueryCounts queries, AccessControl access)
+            throws IOException {
         DnsSettings settings = config.dns().answers();
         if (settings == null) {
             return null;
         }
         InetSocketAddress address =
                 new InetSocketAddress(config.bind(), config.dns().port());
-        DnsServer server = new DnsServer(
-                node.registry(),
-                access,
-                settings,
-                reachable(address.getAddress()),
-                node.queries().overDns());
+        DnsServer server =
+                new DnsServer(node.registry(), access, settings, reachable(address.getAddress()), queries.overDns());
         return new DnsPort(address, server);
     }
 

@@ -18,6 +18,7 @@ import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.Migration;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.outcome.Problem;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.protocol.eureka.EurekaProtocol;
@@ -93,6 +94,8 @@ final class Features {
                 ports.resources().shownIn(config.shown()));
         this.parts = new SharedParts(
                 base.node(),
+                base.configClients(),
+                base.queries(),
                 base.access(),
                 group.members(),
                 base.workers(),
@@ -110,7 +113,7 @@ final class Features {
         if (keys != null) {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
-        this.dns = DnsPort.of(config, base.node(), base.access());
+        this.dns = DnsPort.of(config, base.node(), base.queries(), base.access());
         this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
         Migration migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
@@ -286,7 +289,7 @@ final class Features {
                 parts.members.readIndex(),
                 node.propagation(),
                 parts.deregistrations,
-                node.queries(),
+                parts.queries,
                 parts.workers);
     }
 

@@ -13,6 +13,7 @@ import io.roster.server.cluster.rpc.OperatorQuestions;
 import io.roster.server.cluster.rpc.SharedFailures;
 import io.roster.server.cluster.rpc.SharedLog;
 import io.roster.server.loop.Threads;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.Protocol;
 import io.roster.server.settings.Setting;
 import io.roster.server.storage.raft.DurableStore;

@@ -6,6 +6,7 @@ import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.metrics.Metrics;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.RegisteredSpellings;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.nacos.grpc.ConfigHandlers;
 import io.roster.server.protocol.nacos.grpc.NacosServices;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers;
@@ -79,7 +80,7 @@ public final class NacosFeature {
                 access,
                 new RegisteredSpellings(node.registry(), node.clients()),
                 parts.deregistrations,
-                node.queries(),
+                parts.queries,
                 decoder,
                 kinds,
                 configHandlers);
@@ -199,7 +200,7 @@ public final class NacosFeature {
                 node.clients(),
                 parts.deregistrations,
                 parts.drains,
-                node.queries(),
+                parts.queries,
                 parts.services,
                 parts.clients,
                 parts.health,

@@ -6,6 +6,7 @@ import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.RegisteredSpellings;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.roster.NativeServices;
 import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.config.ConfigWatchParts;
@@ -45,7 +46,7 @@ public final class NativeFeature {
                 spellings,
                 node.fanouts(),
                 parts.deregistrations,
-                node.queries(),
+                parts.queries,
                 decoder);
         ConnectParts connectParts = new ConnectParts(
                 node.registry(),
@@ -59,7 +60,7 @@ public final class NativeFeature {
                 parts.server.identity(),
                 parts.deregistrations,
                 configs.endings,
-                node.queries(),
+                parts.queries,
                 decoder,
                 parts.limits.streams(),
                 streams,

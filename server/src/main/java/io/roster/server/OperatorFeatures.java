@@ -56,6 +56,7 @@ import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.AddressDoctor;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
@@ -129,7 +130,7 @@ public final class OperatorFeatures {
                 registry,
                 fanouts,
                 parts.configs.store,
-                node.configClients(),
+                parts.configClients,
                 rejections,
                 changeProblems,
                 others,
@@ -225,7 +226,7 @@ public final class OperatorFeatures {
 
     private ProtectedService operatorService(
             HealthCalls health, InstanceStates states, PropagationCalls propagation, DrainCalls drains) {
-        var rejected = new RejectedConfigs(overviewProblems, node.configClients());
+        var rejected = new RejectedConfigs(overviewProblems, parts.configClients);
         var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, changeProblems, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());
         new ServerCalls(access, registry, node.startupGrace(), others, parts.control, reports).addTo(methods);
@@ -272,7 +273,7 @@ public final class OperatorFeatures {
                 new RegistryMetrics(
                         registry,
                         fanouts,
-                        node.queries(),
+                        parts.queries,
                         node.pauses(),
                         node.activeChecks().doctor()),
                 new ServerMetrics(

@@ -7,6 +7,7 @@ import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;

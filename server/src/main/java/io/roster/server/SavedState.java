@@ -7,6 +7,7 @@ import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.client.EarlierState;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.storage.warmstart.SnapshotStore;

@@ -3,8 +3,11 @@
 package io.roster.server;
 
 import io.roster.server.admin.api.ServerVersion;
+import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.admin.secrets.SecretKeyFile;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.files.FileWatcher;
@@ -38,6 +41,8 @@ import org.slf4j.LoggerFactory;
  * The parts that the rest of a server depends on: its settings, threads, registry, durable store and security.
  *
  * @param tls null for plain text
+ * @param configClients the clients that listen to configurations
+ * @param queries counts the lists that clients have asked for
  * @param durable null if the server keeps no durable data. It is empty until {@link ServerData} opens it.
  */
 record ServerBase(
@@ -52,6 +57,8 @@ record ServerBase(
         NettyEventLoops loops,
         StreamLimits streams,
         RegistryNode node,
+        ListeningClients configClients,
+        QueryCounts queries,
         @Nullable DurableStore durable) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerBase.class);
@@ -100,7 +107,20 @@ record ServerBase(
                     config.millis(Setting.HEARTBEAT_INTERVAL));
         }
         return new ServerBase(
-                config, directory, resources, workers, files, tls, access, secretKeys, loops, streams, node, durable);
+                config,
+                directory,
+                resources,
+                workers,
+                files,
+                tls,
+                access,
+                secretKeys,
+                loops,
+                streams,
+                node,
+                new ListeningClients(),
+                new QueryCounts(),
+                durable);
     }
 
     DurableLogView logView() {

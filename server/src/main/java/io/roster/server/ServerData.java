@@ -5,6 +5,7 @@ package io.roster.server;
 import com.google.common.collect.Streams;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.migration.journal.ChangeJournal;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.outcome.Problem;
 import io.roster.server.security.audit.AuditStore;
 import io.roster.server.settings.ServerConfig;

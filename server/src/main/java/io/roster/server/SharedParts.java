@@ -11,6 +11,7 @@ import io.roster.server.admin.clients.ClientOperations;
 import io.roster.server.admin.clients.DiscoveryClients;
 import io.roster.server.admin.diagnosis.HealthOperations;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.admin.namespaces.NamespaceClients;
 import io.roster.server.admin.namespaces.NamespaceOperations;
 import io.roster.server.admin.server.LimitCounters;
@@ -20,10 +21,12 @@ import io.roster.server.admin.services.ServiceOperations;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.config.ListeningClients;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.WriterQuota;
 import io.roster.server.core.state.Registry;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
@@ -39,6 +42,8 @@ import java.util.function.Supplier;
  */
 public final class SharedParts {
 
+    final ListeningClients configClients;
+    final QueryCounts queries;
     final AccessControl access;
     final Members members;
     final Workers workers;
@@ -67,6 +72,8 @@ public final class SharedParts {
      */
     public SharedParts(
             RegistryNode node,
+            ListeningClients configClients,
+            QueryCounts queries,
             AccessControl access,
             Members members,
             Workers workers,
@@ -80,6 +87,8 @@ public final class SharedParts {
             Supplier<ServerState> state,
             Supplier<DurableLogView> durableLog,
             ClientLimits limits) {
+        this.configClients = configClients;
+        this.queries = queries;
         this.access = access;
         this.members = members;
         this.workers = workers;
@@ -95,11 +104,11 @@ public final class SharedParts {
         commands = new AuthorizedRegistry(registry, executor, writerQuota, access);
         decoder = new NativeDecoder(registry.limits());
         deregistrations = new Deregistrations(registry, node.propagation(), members);
-        var namespaceClients = new NamespaceClients(fanouts, node.configClients(), members.others(), workers);
+        var namespaceClients = new NamespaceClients(fanouts, configClients, members.others(), workers);
         namespaces = new NamespaceOperations(storedNamespaces, registry, store, access, namespaceClients);
         configs = new ConfigParts(
                 store,
-                node.configClients(),
+                configClients,
                 secretKeys,
                 namespaces::ids,
                 access,

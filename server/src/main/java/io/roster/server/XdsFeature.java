@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.xds.XdsServices;
 import io.roster.server.security.AccessControl;
 

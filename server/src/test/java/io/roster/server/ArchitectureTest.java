@@ -20,6 +20,8 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.roster.server.outcome.Ack;
 import io.roster.server.text.Loggers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +45,7 @@ class ArchitectureTest {
     private static final List<List<String>> LAYERS = List.of(
             List.of(".cli.."),
             List.of("", ".settings"),
+            List.of(".node"),
             List.of(".migration.."),
             List.of(".protocol.."),
             List.of(".admin.."),
@@ -168,6 +171,19 @@ class ArchitectureTest {
         }
     }
 
+    /** Both jars are automatic modules, and Java rejects a package that is in two modules. */
+    @Test
+    void noPackageIsInBothTheRegistryAndTheServer() {
+        Path sources = Path.of("src/main/java");
+        Set<String> ofRegistry = new TreeSet<>();
+        Set<String> ofServer = new TreeSet<>();
+        for (JavaClass each : server.that(JavaClass.Predicates.TOP_LEVEL_CLASSES)) {
+            boolean isOfServer = Files.exists(sources.resolve(each.getName().replace('.', '/') + ".java"));
+            (isOfServer ? ofServer : ofRegistry).add(each.getPackageName());
+        }
+        assertThat(ofRegistry).contains(ROOT + ".core.state").doesNotContainAnyElementsOf(ofServer);
+    }
+
     @Test
     void packagesHaveNoCycles() {
         slices().matching("(" + ROOT + "..)").should().beFreeOfCycles().check(server);
@@ -265,7 +281,7 @@ class ArchitectureTest {
     /** The registry has no dependency on Netty, gRPC, protobuf or JSON, so it can be tested without a network. */
     @Test
     void theRegistryUsesOnlyTheJdk() {
-        for (String name : List.of(".outcome", ".loop", ".client", ".core", ".health", ".push")) {
+        for (String name : List.of(".outcome", ".loop", ".client", ".core", ".health", ".push", ".node")) {
             classes()
                     .that()
                     .resideInAPackage(ROOT + name + "..")

@@ -91,8 +91,10 @@ class WallClockUsesTest {
     @Test
     void eachClassThatReadsTheWallClockIsClassified() throws IOException {
         Set<String> readers;
-        try (Stream<Path> files = Files.walk(Path.of("target/classes/io/roster/server"))) {
-            readers = files.filter(file -> file.toString().endsWith(".class"))
+        try (Stream<Path> registry = Files.walk(Path.of("registry/target/classes"));
+                Stream<Path> server = Files.walk(Path.of("target/classes/io/roster/server"))) {
+            readers = Stream.concat(registry, server)
+                    .filter(file -> file.toString().endsWith(".class"))
                     .flatMap(WallClockUsesTest::imported)
                     .filter(WallClockUsesTest::readsWallClock)
                     .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))

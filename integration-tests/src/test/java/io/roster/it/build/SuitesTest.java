@@ -126,7 +126,7 @@ class SuitesTest {
 
     private static List<Path> testSources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("server", "client-sdk", "integration-tests")) {
+        for (String module : List.of("server/registry", "server", "client-sdk", "integration-tests")) {
             try (Stream<Path> files = Files.walk(Document.ROOT.resolve(module).resolve("src/test/java"))) {
                 files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
             }

@@ -192,8 +192,8 @@ class DocumentationTest {
     @Test
     void theArchitectureNamesEachThread() throws IOException {
         Set<String> inCode = new HashSet<>();
-        try (Stream<Path> files = Files.walk(Document.ROOT.resolve("server/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+        for (String module : List.of("server/registry", "server")) {
+            for (Path file : sourcesIn(Document.ROOT.resolve(module).resolve("src/main/java"))) {
                 inCode.addAll(matches(Pattern.compile("\"(roster-[a-z-]*[a-z])"), Files.readString(file)));
             }
         }
@@ -235,6 +235,7 @@ class DocumentationTest {
         for (String module : List.of(
                 "proto",
                 "proto/server",
+                "server/registry",
                 "server",
                 "client-sdk",
                 "client-sdk/junit",

@@ -117,7 +117,7 @@ class ArchiveIT {
     void theManualIsCompleteAndItsLinksResolve() throws Exception {
         assertThat(folder.resolve(HOME + "/docs").toFile().list())
                 .containsExactlyInAnyOrder(Document.MANUAL.toFile().list());
-        for (String name : Packages.run(folder, "find */*.md */docs -name '*.md'")
+        for (String name : Packages.run(folder, "find */*.md */docs */registry -name '*.md'")
                 .succeeded()
                 .lines()
                 .toList()) {

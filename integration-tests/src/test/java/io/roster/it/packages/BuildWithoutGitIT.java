@@ -11,8 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds from source archives have no commit, and must still differ, so that a server notices an upgrade. */
 @Tag("packages")
@@ -21,11 +22,17 @@ class BuildWithoutGitIT {
     @TempDir
     private Path sources;
 
-    @Test
-    void onlyChangedSourcesCountAsAnUpgrade(@TempDir Path data) throws Exception {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "server/src/main/java/io/roster/server/RosterServer.java",
+                "server/registry/src/main/java/io/roster/server/node/RegistryNode.java"
+            })
+    void onlyChangedSourcesCountAsAnUpgrade(String changed, @TempDir Path data) throws Exception {
         Packages.run(
                         Document.ROOT,
-                        "tar -c $(git ls-files mvnw .mvn '*pom.xml') server/src/main | tar -x -C " + sources)
+                        "tar -c $(git ls-files mvnw .mvn '*pom.xml') server/src/main server/registry/src/main"
+                                + " | tar -x -C " + sources)
                 .succeeded();
         Path copy = data.resolve("registry.before-upgrade");
         UpgradeSnapshot.keep(data, versionOfBuild());
@@ -35,10 +42,7 @@ class BuildWithoutGitIT {
 
         assertThat(copy).doesNotExist();
 
-        Files.writeString(
-                sources.resolve("server/src/main/java/io/roster/server/RosterServer.java"),
-                "// Changed.\n",
-                StandardOpenOption.APPEND);
+        Files.writeString(sources.resolve(changed), "// Changed.\n", StandardOpenOption.APPEND);
         UpgradeSnapshot.keep(data, versionOfBuild());
 
         assertThat(copy).hasContent("saved by the first build");

@@ -16,6 +16,7 @@ import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.health.probe.CheckSettings;
+import io.roster.server.node.NodeSettings;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.TokenKey;
 import io.roster.server.security.tls.TlsFiles;

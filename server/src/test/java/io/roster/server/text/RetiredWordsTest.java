@@ -49,7 +49,8 @@ class RetiredWordsTest {
             new RetiredWord("class archives?", "CDS archive"));
 
     @ParameterizedTest
-    @ValueSource(strings = {"server", "client-sdk", "client-sdk/spring-boot-starter", "client-sdk/junit"})
+    @ValueSource(
+            strings = {"server/registry", "server", "client-sdk", "client-sdk/spring-boot-starter", "client-sdk/junit"})
     void messagesHaveNoRetiredWord(String module) throws IOException {
         List<Message> messages = Message.inJava(Path.of("..", module, "src/main/java"));
 

@@ -27,6 +27,7 @@ class TranslationTest {
 
     private static final Path PAGES = Path.of("src/main/resources/ui");
     private static final Path SOURCES = Path.of("src/main/java/io/roster/server");
+    private static final Path REGISTRY_SOURCES = Path.of("registry").resolve(SOURCES);
 
     /** The console shows the sentences of these classes as content. Of errors, it translates only the common ones. */
     private static final List<String> EXPLAINING = List.of(
@@ -52,7 +53,7 @@ class TranslationTest {
 
     @BeforeAll
     static void parseTheServer() throws IOException {
-        SERVER.read(files(SOURCES, ".java").stream()
+        SERVER.read(Stream.concat(files(REGISTRY_SOURCES, ".java").stream(), files(SOURCES, ".java").stream())
                 .filter(file -> !file.startsWith(SOURCES.resolve("cli")))
                 .toList());
     }
@@ -141,7 +142,7 @@ class TranslationTest {
 
     private static List<Class<? extends Template>> areas() throws IOException, ClassNotFoundException {
         List<Class<? extends Template>> areas = new ArrayList<>();
-        for (Path file : files(SOURCES.resolve("text"), "Text.java")) {
+        for (Path file : files(REGISTRY_SOURCES.resolve("text"), "Text.java")) {
             Class<?> type = Class.forName(Template.class.getPackageName()
                     + '.'
                     + file.getFileName().toString().replace(".java", ""));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterators;
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.RegistryNode;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.ClientStream;
@@ -28,7 +27,8 @@ import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceRecord;
 import io.roster.server.health.probe.CheckSettings;
-import io.roster.server.settings.NodeSettings;
+import io.roster.server.node.NodeSettings;
+import io.roster.server.node.RegistryNode;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.storage.raft.DurableStore;
 import java.nio.charset.StandardCharsets;
