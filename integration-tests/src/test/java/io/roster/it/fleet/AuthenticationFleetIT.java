@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Follows "Turn on authentication without an outage" in the manual, while the {@link Oracle} judges all consumers. */
+/** Follows "Turn on authentication without downtime" in the manual, while the {@link Oracle} judges all consumers. */
 @Tag("fleet")
 @Isolated("clients must fail over within their grace periods, which an overloaded machine does not allow")
 class AuthenticationFleetIT {
