@@ -224,7 +224,7 @@ public enum Setting {
             Group.LIVENESS,
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation suspends an eviction, or an outage keeps a client.",
+            "Maximum time for which self-preservation suspends an eviction, or a mass disconnect keeps a client.",
             "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,

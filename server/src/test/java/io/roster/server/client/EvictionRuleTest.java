@@ -116,7 +116,7 @@ class EvictionRuleTest {
                     is(Fact.RECONNECTED) && (is(Fact.STARTING) || is(Fact.FAILING_OVER));
                 case "Replication from another member is late" -> is(Fact.LATE);
                 case "Another member is silent" -> is(Fact.SILENT);
-                case "There is an outage" -> is(Fact.OUTAGE);
+                case "There is a mass disconnect" -> is(Fact.OUTAGE);
                 default -> throw new AssertionError("unknown condition: " + condition);
             };
         }
@@ -127,7 +127,8 @@ class EvictionRuleTest {
 
         static Row parse(String line) {
             List<String> cells = Splitter.on('|').trimResults().splitToList(line);
-            Reason reason = Reason.valueOf(cells.get(6).toUpperCase(Locale.ROOT).replace(' ', '_'));
+            String name = cells.get(6).replace("mass disconnect", "outage");
+            Reason reason = Reason.valueOf(name.toUpperCase(Locale.ROOT).replace(' ', '_'));
             assertThat(reason.removes()).as(line).isEqualTo(cells.get(5).equals("leave"));
             return new Row(
                     named(Kind.values(), cells.get(1), kind -> KINDS.getOrDefault(kind, "")),

@@ -115,7 +115,7 @@ public enum ListingText implements Template {
     KEPT_FOR_SILENT_MEMBER("it stays listed because its client may be using a server that is not responding"),
     KEPT_WHILE_RUNNING("it stays listed for another {0} s because its port accepts connections"),
     KEPT_IN_OUTAGE(
-            "it stays listed for another {0} s because of an outage: its port accepts connections, and most instances of a service went missing with it"),
+            "it stays listed for another {0} s because of a mass disconnect: its port accepts connections, and most instances of a service went missing with it"),
     CLIENT_HAS_CRASHED("its client is missing, and its ports are closed"),
     DRAINED_SINGLY("a drain of this instance"),
     DRAINED_WITH("a drain of {0}"),

@@ -83,7 +83,7 @@ class PortProxyTest extends Sites {
 
         site.awaitPorts("orders", running.number());
         Site.eventually(() -> assertThat(site.roster("explain", "orders", HOST + ':' + running.number()))
-                .contains("because of an outage"));
+                .contains("because of a mass disconnect"));
     }
 
     @Test
