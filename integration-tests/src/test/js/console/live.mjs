@@ -34,6 +34,7 @@ assert.ok(await page.getByRole('button', { name: 'Remove override' }).isDisabled
 await click('Drain');
 await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click();
 await see(/All subscribers have the new list/);
+await see(/^The drain expires when the instance has been gone for \d+ s\.$/);
 assert.equal(await listed(), 10);
 await click('Close');
 await click('Explain: 10.0.0.1:8080');
@@ -51,6 +52,28 @@ await see(/^10 instances at /);
 await shot('changes');
 await page.getByText('The same on the command line').click();
 await see(/roster drain orders 10.0.0.1:8080/);
+
+await page.setViewportSize({ width: 1366, height: 768 });
+await page.getByRole('tab', { name: 'Instances' }).click();
+await page.getByLabel('Select 10.0.0.1:8080').uncheck();
+await page.getByLabel('Select 10.0.0.2:8080').check();
+await click('Drain');
+await page.getByLabel('Reason').fill('new disk');
+await page.getByLabel('Hold:').check();
+await shot('drain');
+await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click();
+await see(/All subscribers have the new list/);
+assert.equal(await page.getByText('The drain expires').count(), 0);
+await click('Close');
+await see(/roster drain orders 10.0.0.2:8080 .* --hold '--reason=new disk'/);
+await open('deployments');
+await page.getByRole('row', { name: /10.0.0.2:8080.*when you undrain it.*new disk/ }).waitFor();
+await open('service/public/DEFAULT_GROUP/orders');
+await page.getByLabel('Select 10.0.0.2:8080').check();
+await confirm('Enable', 'Enable');
+await page.getByRole('dialog').waitFor({ state: 'detached' });
+assert.equal(await listed(), 10);
+
 await open('namespaces');
 await page.getByLabel('ID').fill('staging');
 await click('Save');

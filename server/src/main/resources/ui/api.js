@@ -43,7 +43,7 @@ export async function call(method, request = {}) {
   const body = JSON.stringify(request);
   // Passwords are not shown; long contents are of no use on a command line.
   if (!method.startsWith('Auth/') && !request.password && (body.length < 4096 || request.confirmed)) {
-    if (!calls.has(method)) setTimeout(() => publish('calls'));
+    if (JSON.stringify(calls.get(method)) !== body) setTimeout(() => publish('calls'));
     calls.set(method, request);
   }
   return lookUp(method, request);

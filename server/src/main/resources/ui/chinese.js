@@ -260,6 +260,7 @@ export const chinese = {
   'Help': '帮助',
   'History': '历史',
   'Hold: keep the drain until you end it, also for instances that register later': '保持：直到手动结束，同时摘除之后注册的实例',
+  'Hold: keep the drain until you end it. Otherwise it expires after the instance is gone.': '保持：直到手动结束。否则，实例下线后摘除将失效。',
   'Host (IP address)': '主机（IP 地址）',
   'Host {0}': '主机 {0}',
   'ID': 'ID',
@@ -595,7 +596,7 @@ export const chinese = {
   'Remedy': '处理方法',
   'Old versions are dropped early': '历史版本被提前清除',
   'The disk is nearly full': '磁盘空间即将用尽',
-  'The drain expires when the instance has been gone for {0} s. For maintenance, drain its host under Traffic.': '实例下线 {0} 秒后摘除将失效。如需维护，请在“流量”页面摘除其主机。',
+  'The drain expires when the instance has been gone for {0} s.': '实例下线 {0} 秒后摘除将失效。',
   'Raft snapshots are failing': 'Raft 快照失败',
   'The audit log is failing': '审计日志故障',
   'The browser cannot store this draft. It is lost if you reload or close the page.':

@@ -18,21 +18,22 @@ import { t } from './text.js';
  * @property {(row: Row) => boolean} appliesTo
  * @property {(service: Service, row: Row, fields: Fields, minHealthy: number) => Promise<Result | void>} run
  * @property {(row: Row, fields: Fields) => boolean} [stopsTraffic] whether the instance gets no calls afterwards
- * @property {(onInput: (event: { target: HTMLInputElement }) => void) => unknown} [fields]
+ * @property {(onInput: (event: { target: HTMLInputElement }) => void, sent: Fields) => unknown} [fields]
+ *   `sent` fills the form again when a closed dialog returns
  * @property {string} [again] the button after a partial failure
  * @property {string} [success] without it, the dialog closes
  */
 
-/** @param {Service} service @param {Row} row @param {number} minHealthy @returns {Promise<Result>} */
-async function drain(service, row, minHealthy) {
-  const request = { service, instance: row.instanceKey, minHealthy };
+/** @type {InstanceAction['run']} */
+async function drain(service, row, { hold, reason }, minHealthy) {
+  const request = { service, instance: row.instanceKey, minHealthy, hold: Boolean(hold), reason: reason.trim() };
   const { propagation, ignoringEmptyList, migrating, expiryMs } = await call('Operator/Drain', request);
   const notes = [
     !propagation.complete && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
     propagation.problem,
     lostWarning(propagation),
     ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
-    expiryMs && t('The drain expires when the instance has been gone for {0} s. For maintenance, drain its host under Traffic.', expiryMs / 1000),
+    expiryMs && t('The drain expires when the instance has been gone for {0} s.', expiryMs / 1000),
     migrating
       && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),
   ];
@@ -45,8 +46,12 @@ export const actions = [
     title: t('Drain'),
     effect: t('Takes the instances out of traffic, and waits until every subscriber has the new list. To bring them back, choose Enable.'),
     appliesTo: () => true,
-    run: (service, row, fields, minHealthy) => drain(service, row, minHealthy),
+    run: drain,
     stopsTraffic: () => true,
+    fields: (onInput, { hold, reason }) => html`
+      <label class="wide">${t('Reason')}<input name="reason" maxlength="256" defaultValue=${reason} /></label>
+      <label class="inline"><input name="hold" type="checkbox" defaultChecked=${Boolean(hold)} />
+        ${t('Hold: keep the drain until you end it. Otherwise it expires after the instance is gone.')}</label>`,
     again: t('Wait again'),
     success: t('All subscribers have the new list. Let running requests finish, then stop the application.'),
   },

@@ -42,7 +42,7 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
   const [failure, setFailure] = useState(null);
   // A dialog that is closed during its calls is only hidden. It returns if it has results to show.
   const [phase, setPhase] = useState('asking');
-  const sent = useRef('');
+  const sent = useRef('{}');
   const targets = targetsOf(action, selected);
   const skipped = selected.filter((row) => !targets.includes(row)).map((row) => address(row.instance));
   const [typed, setTyped] = useState({});
@@ -115,6 +115,6 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
     ${phase === 'done'
       ? html`<${Success}>${action.success}<//>`
       : html`<${Form} submit=${submit} button=${(phase === 'incomplete' && action.again) || action.title}>
-        ${action.fields?.(onInput)}<//>`}
+        ${action.fields?.(onInput, JSON.parse(sent.current))}<//>`}
   <//>`;
 }

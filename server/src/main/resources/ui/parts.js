@@ -206,9 +206,10 @@ const quote = (text) => (/^[\w.:/@=,-]+$/.test(text) ? text : `'${text.replaceAl
 
 const inGroup = ({ namespace, group }) => [...(namespace ? ['-n', namespace] : []), ...(group ? ['-g', group] : [])];
 const timelineOf = ({ service }) => service && ['changes', `--service=${service.name}`, ...inGroup(service)];
-const ofService = (command) => ({ service, instance }) => !service.name.startsWith('-') && [command, service.name,
-  ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service)];
+const ofService = (command, options = () => []) => ({ service, instance, ...rest }) => !service.name.startsWith('-') && [command, service.name,
+  ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service), ...options(rest)];
 const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
+const drainOptions = ({ force, hold, reason }) => [...(force ? ['--force'] : []), ...(hold ? ['--hold'] : []), ...(reason ? [`--reason=${reason}`] : [])];
 
 const selecting = (selector) => {
   const { scope = {}, ...kind } = selector.scoped ?? selector;
@@ -229,13 +230,13 @@ const commands = {
   'Operator/ListChanges': ofService('changes'),
   'Overview/GetTimeline': timelineOf,
   'Overview/ListServiceConfigs': timelineOf,
-  'Operator/Drain': ofService('drain'),
+  'Operator/Drain': ofService('drain', drainOptions),
   'Diagnosis/ListCallers': ofService('callers'),
   'Diagnosis/CheckAddresses': () => ['addresses'],
   'Diagnosis/ListClientVersions': () => ['versions'],
   'Drains/ListDrains': () => ['undrain'],
   'Drains/Rehearse': ({ selector }) => ['drain', '--dry-run', ...selecting(selector)],
-  'Drains/Drain': ({ selector, force, hold, reason }) => ['drain', ...selecting(selector), ...(force ? ['--force'] : []), ...(hold ? ['--hold'] : []), ...(reason ? [`--reason=${reason}`] : [])],
+  'Drains/Drain': ({ selector, ...rest }) => ['drain', ...selecting(selector), ...drainOptions(rest)],
   'Drains/Undrain': ({ selector }) => (selector.instance
     ? ofService('undrain')({ service: selector.instance.service, instance: selector.instance.key })
     : ['undrain', ...selecting(selector)]),
