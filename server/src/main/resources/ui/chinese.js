@@ -71,6 +71,7 @@ export const chinese = {
     '尚未重连到其他服务器的客户端，其实例会被移除，直到重连为止。仅当这些客户端也已停止时才执行此操作。',
   'Applications that use it are rejected at once.': '使用它的应用将立即被拒绝。',
   'Applied: {0}.': '已生效：{0}。',
+  'The owner {0} manages this configuration with roster config apply. Make the same change in its files, or the next apply may stop with a conflict.': '此配置由所有者 {0} 通过 roster config apply 管理。请在其文件中做相同的修改，否则下次 apply 可能因冲突而停止。',
   'This adds an address rule to the service. The rule replaces {0} with the address that the client connects from, currently {1}.':
     '将为此服务添加一条地址规则，把 {0} 替换为客户端的连接来源地址（当前为 {1}）。',
   'Unhealthy': '不健康',

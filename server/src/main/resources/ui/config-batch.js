@@ -4,7 +4,7 @@
 // Previews changes of configurations, makes them one by one, and shows the result of each.
 import { html, useEffect, useRef, useState } from './preact.js';
 import { incomplete } from './api.js';
-import { Checked, Warnings } from './config-check.js';
+import { Checked, hasWarnings, Warnings } from './config-check.js';
 import { nameOf, Outcome, WarningCount } from './config-parts.js';
 import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
@@ -100,7 +100,7 @@ export function Batch({ tasks, button, done }) {
   };
   const changes = plans.filter((each) => each.run).length;
   const failed = plans.filter((each) => each.error).length;
-  const warned = plans.filter((each) => each.error || each.warnings?.some(Boolean) || each.writeWarnings?.warnings?.length);
+  const warned = plans.filter((each) => each.error || each.warnings?.some(Boolean) || hasWarnings(each.writeWarnings));
   const isList = tasks.length > 1;
   const confirmation = phase === 'planned' && changes > 0 && html`<div class="row config-reason">
     <label class="wide">${t('Reason')}<input ref=${reason} maxlength="1024" /></label>

@@ -6,11 +6,16 @@ import { html } from './preact.js';
 import { fromServer, t } from './text.js';
 
 /** @typedef {Parameters<typeof fromServer>[1]} Coded */
-/** @typedef {{ checkedAs?: string, warnings?: string[], codedWarnings?: Coded[] }} Check */
+/** @typedef {{ checkedAs?: string, warnings?: string[], codedWarnings?: Coded[], owner?: string }} Check */
 
 /** @param {Check} props */
-export const Warnings = ({ warnings = [], codedWarnings = [] }) => warnings.map((each, index) => (
-  html`<div class="notice" role="status">${fromServer(each, codedWarnings[index])}</div>`));
+export const Warnings = ({ warnings = [], codedWarnings = [], owner }) => [
+  owner && t('The owner {0} manages this configuration with roster config apply. Make the same change in its files, or the next apply may stop with a conflict.', owner),
+  ...warnings.map((each, index) => fromServer(each, codedWarnings[index])),
+].filter(Boolean).map((text) => html`<div class="notice" role="status">${text}</div>`);
+
+/** @param {Check} [check] */
+export const hasWarnings = (check) => Boolean(check?.owner || check?.warnings?.length);
 
 /** The warnings of the server's check. It also says if there was no check. @param {{ check?: Check }} props */
 export const Checked = ({ check = {} }) => html`

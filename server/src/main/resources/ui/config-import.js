@@ -4,7 +4,7 @@
 // The dialog that previews and imports a file of configurations.
 import { html, useRef, useState } from './preact.js';
 import { call } from './api.js';
-import { Checked, Warnings } from './config-check.js';
+import { Checked, hasWarnings, Warnings } from './config-check.js';
 import { nameOf, Outcome, SelectedNamespace, WarningCount } from './config-parts.js';
 import { warningsOf } from './config-warnings.js';
 import { Action, Badge, Dialog, Form, reveal, Table } from './parts.js';
@@ -61,7 +61,7 @@ function Preview({ request, result, onDone }) {
   const { configs = [], leftOut = [] } = result;
   const force = configs.some((each) => each.problem);
   const changes = configs.filter(isChange).length;
-  const warned = configs.filter((each) => each.problem || each.endsRollout || each.writeWarnings?.warnings?.length);
+  const warned = configs.filter((each) => each.problem || each.endsRollout || hasWarnings(each.writeWarnings));
   const publish = () => call('Config/Import', { ...request, force, expectedPlan: result.plan })
     .then(() => onDone(t('Imported into {0}: {1} of {2}.', request.namespace, changes, configs.length)), setError);
   if (error?.code === 'aborted') {

@@ -63,10 +63,12 @@ async function releasesOf(key) {
  */
 export async function planDeletion({ key, revision }) {
   if (!mayWrite(key)) throw new Error(t('You may only read this configuration.'));
-  const [releases, audience] = await Promise.all([releasesOf(key), audienceOf(key)]);
+  const [releases, audience, [writeWarnings]] = await Promise.all(
+    [releasesOf(key), audienceOf(key), warningsOf([{ key }])]);
   return {
     key,
     audience,
+    writeWarnings,
     endsRollout: releases.hasRollout,
     warnings: [releases.hasRollout && t('The running rollout ends.'), releases.hasGray && t('Its gray versions end.'),
       releases.overriddenNamespace && t('Listeners switch to the content of {0}.', releases.overriddenNamespace)],

@@ -63,7 +63,7 @@ export function ReplaceDialog({ config, version, run, disabled, children, ...dia
   const { key } = config;
   const [base] = useState(config.stable);
   const { loaded, error } = useContent(key, version);
-  const warnings = useWarnings(!version.removed && { key, toRevision: version.revision });
+  const warnings = useWarnings(version.removed ? { key } : { key, toRevision: version.revision });
   /** @param {Record<string, string>} fields */
   const submit = ({ message }) => loaded && run({ key, message, expectedRevision: ownRevision(key, base) }, loaded);
   return html`<${Review} ...${dialog} config=${config} base=${base} after=${loaded?.content} submit=${submit}

@@ -102,6 +102,11 @@ class ConsoleIT {
     }
 
     @Test
+    void dialogsNameTheOwnerOfAConfiguration() throws Exception {
+        aPersonUsesTheConsole("owner");
+    }
+
+    @Test
     void aServiceFitsOneScreenAndKeepsConcurrentChanges() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient consumer = server.client().build()) {

@@ -13,6 +13,7 @@ import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.config.Ownership;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.ConfigText;
@@ -50,7 +51,7 @@ public record WriteWarningsCall(
         methods.slow(ConfigGrpc.getGetWriteWarningsMethod(), searches, this::get);
     }
 
-    private record Findings(List<String> similar, Optional<EarlierContent> earlier) {
+    private record Findings(List<String> similar, Optional<EarlierContent> earlier, String owner) {
 
         GetWriteWarningsResponse.Entry encode(List<Long> rejectedRevisions) {
             List<Sentence> warnings = new ArrayList<>();
@@ -61,6 +62,7 @@ public record WriteWarningsCall(
             return GetWriteWarningsResponse.Entry.newBuilder()
                     .addAllWarnings(Sentences.texts(warnings))
                     .addAllCodedWarnings(Sentences.encodeAll(warnings))
+                    .setOwner(owner)
                     .build();
         }
     }
@@ -79,9 +81,11 @@ public record WriteWarningsCall(
             ConfigEntry entry = permissions.find(caller, keys.get(i), ACTION);
             long written = writtenRevision(entry, request.getRevision());
             boolean comparesName = write.getCreates() && newNames++ < MAX_NEW_NAMES;
+            Ownership ownership = entry == null ? null : entry.ownership();
             all.add(new Findings(
                     comparesName ? similar(caller, keys.get(i), Set.copyOf(keys), written) : List.of(),
-                    EarlierContent.find(entry, write, written)));
+                    EarlierContent.find(entry, write, written),
+                    ownership == null ? "" : ownership.owner()));
         }
         List<Long> revisions = all.stream()
                 .flatMap(each -> each.earlier().stream())
