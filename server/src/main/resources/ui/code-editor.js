@@ -16,6 +16,10 @@ const MODES = new Map(Object.entries({
   html: 'text/html',
 }));
 
+/** A growing editor renders every line. Larger content scrolls in the editor, which renders only the visible lines. */
+const MAX_GROWING_LINES = 500;
+const MAX_GROWING_LENGTH = 50_000;
+
 /** @param {HTMLElement} parent */
 async function createEditor(parent) {
   await Promise.all([load('codemirror.css'), ...ADDONS.map((name) => load('codemirror.js', `codemirror-${name}.js`))]);
@@ -24,6 +28,8 @@ async function createEditor(parent) {
     lineNumbers: true,
     lineWrapping: true,
     smartIndent: false,
+    // Keeps the cursor clear of the bars at the top and the bottom of the window.
+    cursorScrollMargin: 70,
     screenReaderLabel: t('Content'),
     // Tab moves the focus, so that the keyboard can leave the editor.
     extraKeys: { Tab: false, 'Shift-Tab': false },
@@ -68,6 +74,11 @@ export function CodeEditor({ value, syntax, problem, readOnly, onChange, control
     editor.setCursor(cursor, null, { scroll: false });
     editor.scrollTo(left, top);
   }, [editor, value]);
+  const isLarge = value.length > MAX_GROWING_LENGTH || normalize(value).split('\n').length > MAX_GROWING_LINES;
+  useLayoutEffect(() => {
+    editor?.refresh();
+    if (editor?.hasFocus()) editor.scrollIntoView(null);
+  }, [isLarge]);
   useLayoutEffect(() => editor?.setOption('mode', MODES.get(syntax.toLowerCase()) ?? null), [editor, syntax]);
   useLayoutEffect(() => editor?.setOption('readOnly', readOnly), [editor, readOnly]);
   useLayoutEffect(() => {
@@ -86,7 +97,8 @@ export function CodeEditor({ value, syntax, problem, readOnly, onChange, control
     editor?.scrollIntoView(null, 80);
   };
   const format = [...endingsOf(value).map(endingName), ...(value.startsWith(BOM) ? ['BOM'] : [])].join(' + ');
-  return html`<div class="code-editor"><${Failure} error=${error} /><div ref=${element}></div>
+  return html`<div class=${isLarge ? 'code-editor large' : 'code-editor'}>
+    <${Failure} error=${error} /><div ref=${element}></div>
     <small class="head soft">
       <span>${t('Ctrl+F searches. Ctrl+] and Ctrl+[ indent.')}</span><span>${format}</span></small>
     ${problem && html`<div class="notice error" role="alert"><span>${problem.text}</span>

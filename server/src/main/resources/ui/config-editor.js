@@ -88,6 +88,8 @@ export function Editor({ config, onPublished }) {
       finish(reviewed);
     }
     setNote(outcome);
+    // The listeners' results and the rollout are above the editor. The closing dialog first returns the focus.
+    setTimeout(() => window.scrollTo(0, 0));
   };
   /** The buttons of the conflict vanish, so the focus moves to the text. @param {Draft} resolved */
   const onResolved = (resolved) => {
@@ -97,7 +99,7 @@ export function Editor({ config, onPublished }) {
   const isReadOnly = !mayWrite(key);
   const hasConflict = shown.base.revision !== stable.revision;
   const onType = (/** @type {{ target: HTMLSelectElement }} */ { target }) => edit({ type: target.value });
-  return html`<section class="card config-stack" ref=${card}>
+  return html`<section class="card config-stack config-editor" ref=${card}>
     ${hasConflict && html`<${Conflict} draft=${shown} stable=${stable} onResolved=${onResolved} />`}
     ${!isStored && html`<div class="notice" role="alert">
       ${t('The browser cannot store this draft. It is lost if you reload or close the page.')}</div>`}
@@ -127,7 +129,7 @@ export function Editor({ config, onPublished }) {
         controls=${controls}
         problem=${marker ?? problem} onChange=${(/** @type {string} */ content) => edit({ content })} />
       ${isComparing && html`<${Difference} before=${shown.base.content} after=${shown.content} />`}</div>
-    ${check && !marker && html`<${Verdict} check=${check} />`}
+    ${check && !marker && html`<div class="config-stack config-verdict"><${Verdict} check=${check} /></div>`}
     ${reviewed && html`<${PublishDialog} config=${config} draft=${reviewed} onDone=${onDone}
       onClose=${() => setReviewed(null)} />`}</section>`;
 }

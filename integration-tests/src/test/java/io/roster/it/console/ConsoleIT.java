@@ -107,6 +107,11 @@ class ConsoleIT {
     }
 
     @Test
+    void theEditorGrowsWithItsContent() throws Exception {
+        aPersonUsesTheConsole("editor");
+    }
+
+    @Test
     void aServiceFitsOneScreenAndKeepsConcurrentChanges() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0");
                 RosterClient consumer = server.client().build()) {
