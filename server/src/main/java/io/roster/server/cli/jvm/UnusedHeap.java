@@ -35,10 +35,10 @@ public final class UnusedHeap {
     private static final int MAX_ATTEMPTS = 3;
 
     /** The JVM option for the share of the heap that is free after a garbage collection at least, in percent. */
-    private static final String MIN_FREE = "MinHeapFreeRatio";
+    static final String MIN_FREE = "MinHeapFreeRatio";
 
     /** The JVM option for the same share at most. The JVM returns the rest to the system. */
-    private static final String MAX_FREE = "MaxHeapFreeRatio";
+    static final String MAX_FREE = "MaxHeapFreeRatio";
 
     /** The JVM option for the time without a collection after which G1 begins one, which runs beside the server. */
     private static final String PERIOD = "G1PeriodicGCInterval";
@@ -59,22 +59,24 @@ public final class UnusedHeap {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         UnusedHeap heap = new UnusedHeap(jvm);
         try {
+            HeapGrowth growth = new HeapGrowth(jvm);
             if (heap.runtime.totalMemory() - heap.runtime.freeMemory() <= MAX_USED_BYTES) {
                 heap.shrinkBy(System::gc);
             }
             if (heap.option("UseG1GC").equals("true") && heap.option(PERIOD).equals("0")) {
-                Threads.oneEach("roster-heap").execute(heap::watch);
+                Threads.oneEach("roster-heap").execute(() -> heap.watch(growth));
             }
         } catch (IllegalArgumentException unsupported) {
             log.debug("the heap is not reduced: {}", unsupported.getMessage());
         }
     }
 
-    private void watch() {
+    private void watch(HeapGrowth growth) {
         long smallest =
                 Math.max(Long.parseLong(option("MinHeapSize")), Math.min(MAX_USED_BYTES, runtime.totalMemory()));
         int attempts = 0;
         while (true) {
+            growth.adjust();
             activity.observe(Activity.WINDOW_MS);
             if (activity.isIdle() && hasGrown(smallest)) {
                 long size = runtime.totalMemory();

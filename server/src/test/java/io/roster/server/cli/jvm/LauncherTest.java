@@ -62,6 +62,12 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"-Xmx512m,128", "-Xmx1g,256", "-Xmx8g,256"})
+    void theYoungGenerationMayTakeAQuarterOfTheHeapUpToALimit(String heap, int mib) throws Exception {
+        assertThat(options("JAVA_OPTS", heap)).contains("-XX:MaxNewSize=" + (mib << 20));
+    }
+
+    @ParameterizedTest
     @FieldSource("VARIABLES")
     void theUsersChoiceWinsInEachVariable(String variable) throws Exception {
         assertThat(options(variable, "-XX:+UseParallelGC -XX:C1MaxInlineSize=20"))

@@ -1,0 +1,46 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.jvm;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import java.util.stream.Stream;
+
+/**
+ * Gives the young generation room in proportion to the live data. A pause takes longer with each connected client, so a
+ * large server must pause less often. A JVM option alone would also enlarge a small server. Used by one thread at a time.
+ */
+final class HeapGrowth {
+    /** About 1,000 connected clients. */
+    private static final long LARGE_BYTES = 28L << 20;
+
+    /** Each marking grows the heap to 2.5 times its content, which is then below the 45 % at which G1 marks again. */
+    private static final String FREE_PERCENT_IF_LARGE = "60";
+
+    private final HotSpotDiagnosticMXBean jvm;
+    private final String usualFreePercent;
+    private final boolean isChosenByUser;
+
+    /** Must be created before the server changes the free ratios. */
+    HeapGrowth(HotSpotDiagnosticMXBean jvm) {
+        this.jvm = jvm;
+        this.usualFreePercent = jvm.getVMOption(UnusedHeap.MIN_FREE).getValue();
+        this.isChosenByUser = Stream.of(UnusedHeap.MIN_FREE, UnusedHeap.MAX_FREE)
+                .anyMatch(name -> jvm.getVMOption(name).getOrigin() != VMOption.Origin.DEFAULT);
+    }
+
+    /** Sets the share of the heap that the next marking leaves free. */
+    void adjust() {
+        if (!isChosenByUser) {
+            jvm.setVMOption(UnusedHeap.MIN_FREE, oldBytes() < LARGE_BYTES ? usualFreePercent : FREE_PERCENT_IF_LARGE);
+        }
+    }
+
+    private static long oldBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().equals("G1 Old Gen"))
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.server.cli.jvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HeapGrowthTest {
+    /** Prints the free share of the heap with little data, with much, and with little again. */
+    static final class Program {
+        private Program() {}
+
+        public static void main(String[] args) {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            HeapGrowth growth = new HeapGrowth(jvm);
+            for (int mib : new int[] {10, 40, 10}) {
+                byte[] live = new byte[mib << 20];
+                System.gc();
+                growth.adjust();
+                Reference.reachabilityFence(live);
+                System.out.println(jvm.getVMOption("MinHeapFreeRatio").getValue());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Dnothing,40,60", "-XX:MinHeapFreeRatio=20,20,20", "-XX:MaxHeapFreeRatio=50,40,40"})
+    void onlyALargeServerGetsMoreRoomUnlessTheUserHasChosen(String option, String small, String large)
+            throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:+UseG1GC",
+                        option,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Program.class.getName())
+                .redirectErrorStream(true)
+                .start();
+
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(output.lines()).endsWith(small, large, small);
+    }
+}
