@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
 import io.roster.server.cluster.member.MemberSource;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.settings.ConfigException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,8 @@ public final class RosterServer implements AutoCloseable {
     private volatile boolean isReady;
     private volatile boolean isStopping;
 
-    private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock) throws IOException {
+    private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock, Consumer<Members> afterJoin)
+            throws IOException {
         try {
             ServerBase base = ServerBase.open(config, resources, this::logPeers, clock);
             node = base.node();
@@ -63,6 +66,7 @@ public final class RosterServer implements AutoCloseable {
             // Bind before joining, which can take long, so that a port in use fails the startup at once.
             ports = new ServerPorts(base, portConfigs, features, this::state);
             group.join(data.durable(), ports::acceptHealthChecks);
+            afterJoin.accept(group.members());
             // Begin the startup grace after joining, which could otherwise use it up.
             node.start(data.saved().earlier());
             node.registry().whenPublished().join();
@@ -184,6 +188,8 @@ public final class RosterServer implements AutoCloseable {
         /** Applied together, because a value may only be valid with another one. */
         private final Map<Setting, String> changes = new EnumMap<>(Setting.class);
 
+        private Consumer<Members> afterJoin = members -> {};
+
         private Builder() {}
 
         /** Replaces the whole configuration. */
@@ -196,6 +202,12 @@ public final class RosterServer implements AutoCloseable {
         /** Changes one setting. */
         public Builder set(Setting setting, Object value) {
             changes.put(setting, String.valueOf(value));
+            return this;
+        }
+
+        /** Sets a task that runs when the server has its data, and before it accepts clients. */
+        public Builder afterJoin(Consumer<Members> task) {
+            afterJoin = task;
             return this;
         }
 
@@ -216,7 +228,7 @@ public final class RosterServer implements AutoCloseable {
 
         /** Starts the server for a test with a manual clock: {@code clock} wraps each loop of the registry. */
         RosterServer start(UnaryOperator<EventLoop> clock) throws IOException {
-            return new RosterServer(config.with(changes), clock);
+            return new RosterServer(config.with(changes), clock, afterJoin);
         }
     }
 }

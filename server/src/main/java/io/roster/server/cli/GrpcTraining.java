@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The first requests of clients on the gRPC port, as a part of {@link CdsTraining}. */
+/** The first requests of clients on the gRPC port, as a part of {@link CdsTraining} and of the {@link WarmUp}. */
 final class GrpcTraining {
 
     private static final long TIMEOUT_S = 30;
@@ -35,8 +35,11 @@ final class GrpcTraining {
     private GrpcTraining() {}
 
     static void run(int port) throws Exception {
-        ManagedChannel channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        run(NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build());
+    }
+
+    /** Makes the requests, and shuts the channel down. */
+    static void run(ManagedChannel channel) throws Exception {
         try {
             nativeClient(channel);
             nacosClient(channel);
@@ -69,7 +72,8 @@ final class GrpcTraining {
     }
 
     private static void nacosClient(ManagedChannel channel) throws Exception {
-        RequestGrpc.RequestBlockingStub requests = RequestGrpc.newBlockingStub(channel);
+        RequestGrpc.RequestBlockingStub requests =
+                RequestGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS);
         requests.request(payload("ServerCheckRequest", "{}"));
         BlockingClientCall<Payload, Payload> stream =
                 BiRequestStreamGrpc.newBlockingV2Stub(channel).requestBiStream();
@@ -81,6 +85,10 @@ final class GrpcTraining {
                 "InstanceRequest",
                 '{' + SERVICE + ",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"127.0.0.1\",\"port\":2}}"));
         await(stream, message -> message.getMetadata().getType().equals("NotifySubscriberRequest"));
+        stream.write(payload("NotifySubscriberResponse", "{\"resultCode\":200,\"requestId\":\"1\"}"));
+        requests.request(payload(
+                "ConfigBatchListenRequest",
+                "{\"listen\":true,\"configListenContexts\":[{\"group\":\"any\",\"dataId\":\"any\",\"md5\":\"\"}]}"));
         stream.halfClose();
     }
 

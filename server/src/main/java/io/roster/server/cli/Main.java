@@ -136,7 +136,10 @@ public final class Main {
         NettyProperties.set();
         RosterServer server;
         try {
-            server = RosterServer.builder().config(config).start();
+            server = RosterServer.builder()
+                    .config(config)
+                    .afterJoin(members -> WarmUp.run(members::all))
+                    .start();
         } catch (IOException failure) {
             fail(failure instanceof UnusableFileException ? EXIT_INVALID : EXIT_FAILED, PrivateFiles.problem(failure));
             return;

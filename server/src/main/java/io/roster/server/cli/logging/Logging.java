@@ -12,6 +12,7 @@ import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -31,7 +32,28 @@ public final class Logging {
             "io.grpc.netty.shaded.io.grpc.netty.NettyServerStream",
             "io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport");
 
+    private static final ThreadLocal<@Nullable AtomicBoolean> MUTED = new InheritableThreadLocal<>();
+
     private Logging() {}
+
+    /** Drops the lines of muted threads. They may start threads of the JDK's or gRPC's shared pools, which are exempt. */
+    private static final class MuteFilter extends TurboFilter {
+        @Override
+        public FilterReply decide(
+                @Nullable Marker marker,
+                Logger logger,
+                Level level,
+                @Nullable String format,
+                Object @Nullable [] values,
+                @Nullable Throwable failure) {
+            AtomicBoolean isMuted = MUTED.get();
+            return isMuted != null
+                            && isMuted.get()
+                            && Thread.currentThread().getName().startsWith("roster-")
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+    }
 
     /**
      * Refuses the lines of libraries below INFO, whatever level is set: they contain headers and messages, and so passwords and
@@ -56,6 +78,13 @@ public final class Logging {
     public static void start(Level level) {
         // Not System.err: its lock would block other threads while the pipe is full.
         start(level, new FileOutputStream(FileDescriptor.err));
+    }
+
+    /** Mutes this thread and those that it starts, until the returned task runs. */
+    public static Runnable mute() {
+        AtomicBoolean isMuted = new AtomicBoolean(true);
+        MUTED.set(isMuted);
+        return () -> isMuted.set(false);
     }
 
     /** For a client command. A program that runs it in its own process, with the log turned off, keeps its settings. */
@@ -87,6 +116,7 @@ public final class Logging {
         FloodFilter floods = new FloodFilter(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         floods.setContext(context);
         floods.start();
+        context.addTurboFilter(new MuteFilter());
         context.addTurboFilter(floods);
         context.addTurboFilter(new LibraryFilter());
         LogQueue queue = new LogQueue(output, floods);
