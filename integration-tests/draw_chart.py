@@ -12,9 +12,13 @@ HERE = Path(__file__).parent
 # The rows of the table that the chart shows, and their captions.
 ROWS = {
     "register: new instances, 1/s": "Registrations",
+    "fresh-register: the first 20,000, 1/s": "Registrations, new server",
     "query: lists of 100 instances, 1/s": "Queries",
     "fanout: until the last subscriber has a change, p50, ms": "One change to 1,000 subscribers",
     "startup: RSS after the start, MiB": "Memory after startup",
+    "outage: restart until 5,000 clients are back, s": "Restart with 5,000 clients",
+    "durable: configurations, 1 at a time, 1/s": "Writes, one at a time",
+    "durable: configurations, 64 at a time, 1/s": "Writes, 64 at a time",
     "cluster: configurations, 1 at a time, 1/s": "Cluster writes, one at a time",
     "cluster: configurations, 64 at a time, 1/s": "Cluster writes, 64 at a time",
     "cluster: no writes after a kill of the leader, ms": "Leader failover",
@@ -29,7 +33,7 @@ SERIES = [
 
 # The chart of many streams has a panel for each figure, a group for each size, and a bar for each column.
 STREAM_FIGURES = ["push latency p99, ms", "server CPU, % of a core", "server RSS, MiB"]
-STREAM_SIZES = {"streams-10k": "10,000 streams", "streams-100k": "100,000 streams"}
+STREAM_SIZES = {"streams-1k": "1,000 streams", "streams-10k": "10,000 streams", "streams-100k": "100,000 streams"}
 STREAM_COLUMNS = [
     ("roster", "Roster", "#13795b"),
     ("roster-nacos", "Roster, Nacos protocol", "#13795b"),
@@ -120,7 +124,7 @@ def stream_bars(table: dict[str, dict[str, str]], size: str, column: str, y: int
             x = PANEL_LEFT + PANEL_WIDTH * number
             length = math.ceil(LONGEST_BAR * value / max(median(cell) or 0 for cell in cells))
             parts.append(f'<rect x="{x}" y="{y - 11}" width="{length}" height="{BAR_HEIGHT}" fill="{color}"/>')
-            parts.append(text(x + length + 4, y, "start", f"{value:,.0f}", color))
+            parts.append(text(x + length + 4, y, "start", f"{value:,.0f}" if value >= 10 else f"{value:.1f}", color))
     return parts
 
 
