@@ -55,7 +55,8 @@ class WarmUpIT {
                     .contains("\"count\":0");
             assertThat(get(member, "/metrics")
                             .lines()
-                            .filter(line -> line.matches("roster_(clients|streams|pushes|instances)\\w*[{ ].*")))
+                            .filter(line ->
+                                    line.matches("roster_(clients|added_registrations|published_lists)\\w*[{ ].*")))
                     .isNotEmpty()
                     .allMatch(line -> line.endsWith(" 0.0"));
             member.stop();

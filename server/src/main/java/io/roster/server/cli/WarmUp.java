@@ -8,7 +8,6 @@ import io.roster.server.cli.logging.Logging;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.loop.Threads;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -28,15 +27,13 @@ final class WarmUp {
     static void run(Supplier<List<MemberView>> members) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DURATION_MS);
         BooleanSupplier isDue = () -> System.nanoTime() - endNs < 0 && isWorthwhile(members.get());
-        boolean isOver = !isDue.getAsBoolean();
-        CountDownLatch ended = new CountDownLatch(1);
-        if (!isOver) {
+        if (isDue.getAsBoolean()) {
             // On a thread of its own, so that no slow request can prolong the start.
-            Threads.oneEach("roster-warm-up").execute(() -> sendRequests(isDue, ended));
-        }
-        while (!isOver) {
-            isOver = Uninterruptibles.awaitUninterruptibly(ended, CHECK_MS, TimeUnit.MILLISECONDS)
-                    || !isDue.getAsBoolean();
+            Thread sender = Threads.named("roster-warm-up").newThread(() -> sendRequests(isDue));
+            sender.start();
+            while (sender.isAlive() && isDue.getAsBoolean()) {
+                Uninterruptibles.joinUninterruptibly(sender, CHECK_MS, TimeUnit.MILLISECONDS);
+            }
         }
     }
 
@@ -48,7 +45,7 @@ final class WarmUp {
                 && others.stream().mapToInt(each -> each.info().streams()).sum() >= MIN_STREAMS;
     }
 
-    private static void sendRequests(BooleanSupplier isDue, CountDownLatch ended) {
+    private static void sendRequests(BooleanSupplier isDue) {
         Runnable unmute = Logging.mute();
         try (PrivateRegistry registry = new PrivateRegistry()) {
             while (isDue.getAsBoolean()) {
@@ -60,7 +57,6 @@ final class WarmUp {
                     .warn("the warm-up has failed, so the first requests will be slower", failure);
         } finally {
             unmute.run();
-            ended.countDown();
         }
     }
 }

@@ -36,8 +36,12 @@ public final class Logging {
 
     private Logging() {}
 
-    /** Drops the lines of muted threads. They may start threads of the JDK's or gRPC's shared pools, which are exempt. */
-    private static final class MuteFilter extends TurboFilter {
+    /**
+     * Refuses the lines of libraries below INFO, whatever level is set: they contain headers and messages, and so passwords and
+     * tokens. Also drops the lines of muted threads, except those of the JDK's and gRPC's shared pools.
+     */
+    private static final class SourceFilter extends TurboFilter {
+
         @Override
         public FilterReply decide(
                 @Nullable Marker marker,
@@ -47,28 +51,11 @@ public final class Logging {
                 Object @Nullable [] values,
                 @Nullable Throwable failure) {
             AtomicBoolean isMuted = MUTED.get();
-            return isMuted != null
-                            && isMuted.get()
-                            && Thread.currentThread().getName().startsWith("roster-")
-                    ? FilterReply.DENY
-                    : FilterReply.NEUTRAL;
-        }
-    }
-
-    /**
-     * Refuses the lines of libraries below INFO, whatever level is set: they contain headers and messages, and so passwords and
-     * tokens.
-     */
-    private static final class LibraryFilter extends TurboFilter {
-
-        @Override
-        public FilterReply decide(
-                @Nullable Marker marker,
-                Logger logger,
-                Level level,
-                @Nullable String format,
-                Object @Nullable [] values,
-                @Nullable Throwable failure) {
+            if (isMuted != null
+                    && isMuted.get()
+                    && Thread.currentThread().getName().startsWith("roster-")) {
+                return FilterReply.DENY;
+            }
             return level.isGreaterOrEqual(Level.INFO) || LogLine.isOwn(logger.getName())
                     ? FilterReply.NEUTRAL
                     : FilterReply.DENY;
@@ -116,9 +103,8 @@ public final class Logging {
         FloodFilter floods = new FloodFilter(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         floods.setContext(context);
         floods.start();
-        context.addTurboFilter(new MuteFilter());
+        context.addTurboFilter(new SourceFilter());
         context.addTurboFilter(floods);
-        context.addTurboFilter(new LibraryFilter());
         LogQueue queue = new LogQueue(output, floods);
         queue.setContext(context);
         queue.start();

@@ -22,9 +22,12 @@ class HeapGrowthTest {
             HeapGrowth growth = new HeapGrowth(jvm);
             for (int mib : new int[] {10, 40, 10}) {
                 byte[] live = new byte[mib << 20];
-                System.gc();
-                growth.adjust();
-                Reference.reachabilityFence(live);
+                try {
+                    System.gc();
+                    growth.adjust();
+                } finally {
+                    Reference.reachabilityFence(live);
+                }
                 System.out.println(jvm.getVMOption("MinHeapFreeRatio").getValue());
             }
         }
