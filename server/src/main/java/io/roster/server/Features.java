@@ -35,7 +35,6 @@ import io.roster.server.settings.Setting;
 import io.roster.server.text.Sentence;
 import io.roster.server.transport.grpc.GrpcServices;
 import io.roster.server.transport.grpc.ProtectedService;
-import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -202,7 +201,7 @@ final class Features {
 
     /** What the main port serves while the server starts. */
     Router whileStarting() {
-        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> health.notYet(exchange));
+        Router router = Router.unavailable(() -> health.notYet(base.access().isOn()));
         all.forEach(each -> each.addHealthRoutes(router));
         return router;
     }

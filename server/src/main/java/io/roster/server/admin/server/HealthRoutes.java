@@ -10,6 +10,7 @@ import io.roster.server.outcome.Problem;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.transport.http.Exchange;
+import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
 import java.util.List;
@@ -75,11 +76,16 @@ public record HealthRoutes(
                         .toList());
     }
 
-    /** Any other request to a server that starts. */
-    public void notYet(Exchange exchange) {
-        String reason = members.problem().isEmpty() ? durableLog.get().problem() : members.problem();
-        PlainApi.writeError(
-                exchange,
+    /**
+     * The error for any other request to a server that starts.
+     *
+     * @param isSecured whether it may tell no more than the health checks, because its reader is not authenticated
+     */
+    public HttpError notYet(boolean isSecured) {
+        String durable =
+                isSecured ? durableLog.get().trouble() : durableLog.get().problem();
+        String reason = members.problem().isEmpty() ? durable : members.problem();
+        return HttpError.of(
                 503,
                 members.isRemoved()
                         ? reason

@@ -152,6 +152,10 @@ final class RequestHandler {
     HttpError refusal(Exchange exchange) {
         // Pages of allowed origins can read it.
         browsers.allowOrigin(exchange);
+        HttpError unavailable = router().whyUnavailable();
+        if (unavailable != null) {
+            return unavailable;
+        }
         return filter.refusal(
                 exchange, router().find(exchange.method(), exchange.path()).permission());
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class Router {
 
     private final HttpApi defaultApi;
     private final UnknownPath defaultUnknown;
+    private @Nullable Supplier<HttpError> unavailable;
 
     /** Answers requests without a route. */
     @FunctionalInterface
@@ -90,6 +92,25 @@ public final class Router {
     /** A router that answers unknown paths with 404, and unknown methods with 405. */
     public Router() {
         this(PlainApi.INSTANCE, Router::notFound);
+    }
+
+    /**
+     * A router for a server that does not serve. Requests without a route get the error whatever their credentials: it
+     * cannot check those of every API, and a client does not retry after a 403.
+     */
+    public static Router unavailable(Supplier<HttpError> error) {
+        Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> {
+            HttpError now = error.get();
+            PlainApi.writeError(exchange, now.status(), now.text());
+        });
+        router.unavailable = error;
+        return router;
+    }
+
+    /** The error of a server that does not serve, or null. */
+    @Nullable
+    HttpError whyUnavailable() {
+        return unavailable == null ? null : unavailable.get();
     }
 
     private record Fallback(HttpApi api, UnknownPath unknown) {}
@@ -289,7 +310,7 @@ public final class Router {
                 .orElseGet(() -> new Fallback(defaultApi, defaultUnknown));
         return new Route(
                 fallback.api(),
-                Permission.READ_ANY,
+                unavailable == null ? Permission.READ_ANY : Permission.NONE,
                 exchange -> fallback.unknown().answer(exchange, allowed),
                 false,
                 Map.of());
