@@ -66,8 +66,9 @@ record OutageWorkload(boolean isWarm) implements Workload {
         if (server.members().isEmpty()) {
             throw new BenchException("--target (expected: none, because this workload restarts servers)");
         }
-        var applications =
-                new NacosApplications(server, plan.services(500), listLength(plan), "x".repeat(CONTENT_LENGTH));
+        // Each client has one instance, and all services have the same number.
+        int services = plan.services(Math.max(1, plan.clients(500 * listLength(plan)) / listLength(plan)));
+        var applications = new NacosApplications(server, services, listLength(plan), "x".repeat(CONTENT_LENGTH));
         return new Returns(server.wire(), new ArrayList<>(server.members()), applications, isWarm);
     }
 
