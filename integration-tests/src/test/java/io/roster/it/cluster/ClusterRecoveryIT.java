@@ -16,6 +16,7 @@ import io.roster.it.fixture.nacos.NacosProgram;
 import io.roster.it.fixture.nacos.NacosVersion;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.proto.v1.AckLevel;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,8 @@ class ClusterRecoveryIT {
                     .as("the others have given up its instances")
                     .isEqualTo(ALL);
 
-            awaitSavedCopies(cluster);
+            await().atMost(Timeouts.EVENT).until(() -> list(cluster, 1).equals(ALL));
+            awaitNextSave(cluster, 1);
             for (int server : List.of(1, 0, 2)) {
                 cluster.kill(server);
             }
@@ -186,6 +188,19 @@ class ClusterRecoveryIT {
                     .ignoreExceptions()
                     .untilAsserted(() ->
                             assertThat(RosterProcess.savedRegistrations(data)).contains(ALL));
+        }
+    }
+
+    /** The content of the files shows nothing, because they also name an instance that was removed. */
+    private static void awaitNextSave(ClusterProcesses cluster, int server) {
+        File copies = cluster.server(server)
+                .directory()
+                .resolve("roster-data/member-" + cluster.clusterPort(server) + "/registry.others")
+                .toFile();
+        // A save that has already begun may set the time twice.
+        for (int change = 0; change < 3; change++) {
+            long before = copies.lastModified();
+            await().atMost(Timeouts.PROCESS).until(() -> copies.lastModified() != before);
         }
     }
 }

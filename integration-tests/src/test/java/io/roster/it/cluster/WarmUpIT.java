@@ -45,7 +45,8 @@ class WarmUpIT {
             cluster.kill(1);
             clients.connect(STREAMS, Lifetime.CONNECTION);
 
-            cluster.restart(1, Map.of("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + classes));
+            // Only this variable overrides the command line, which turns the JVM's log off.
+            cluster.restart(1, Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes));
 
             RosterProcess member = cluster.server(1);
             await("the private registry")
