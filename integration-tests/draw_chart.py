@@ -16,7 +16,6 @@ ROWS = {
     "query: lists of 100 instances, 1/s": "Queries",
     "fanout: until the last subscriber has a change, p50, ms": "One change to 1,000 subscribers",
     "startup: RSS after the start, MiB": "Memory after startup",
-    "outage: restart until 5,000 clients are back, s": "Restart with 5,000 clients",
     "durable: configurations, 1 at a time, 1/s": "Writes, one at a time",
     "durable: configurations, 64 at a time, 1/s": "Writes, 64 at a time",
     "cluster: configurations, 1 at a time, 1/s": "Cluster writes, one at a time",
@@ -33,7 +32,7 @@ SERIES = [
 
 # The chart of many streams has a panel for each figure, a group for each size, and a bar for each column.
 STREAM_FIGURES = ["push latency p99, ms", "server CPU, % of a core", "server RSS, MiB"]
-STREAM_SIZES = {"streams-1k": "1,000 streams", "streams-10k": "10,000 streams", "streams-100k": "100,000 streams"}
+STREAM_SIZES = {"streams-10k": "10,000 streams", "streams-100k": "100,000 streams"}
 STREAM_COLUMNS = [
     ("roster", "Roster", "#13795b"),
     ("roster-nacos", "Roster, Nacos protocol", "#13795b"),
