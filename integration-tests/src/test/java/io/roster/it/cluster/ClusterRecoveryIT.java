@@ -191,7 +191,7 @@ class ClusterRecoveryIT {
         }
     }
 
-    /** The content of the files shows nothing, because they also name an instance that was removed. */
+    /** Watches the time of the file, because its content also has the addresses of removed instances. */
     private static void awaitNextSave(ClusterProcesses cluster, int server) {
         File copies = cluster.server(server)
                 .directory()

@@ -79,7 +79,7 @@ public record HealthRoutes(
     /**
      * The error for any other request to a server that starts.
      *
-     * @param isSecured whether it may tell no more than the health checks, because its reader is not authenticated
+     * @param isSecured whether authentication is on; the error then has only the details of the public health checks
      */
     public HttpError notYet(boolean isSecured) {
         String durable =
