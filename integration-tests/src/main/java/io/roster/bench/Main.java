@@ -126,6 +126,8 @@ public final class Main implements Callable<Integer> {
 
     private static final String PLAIN = "plain";
 
+    private static final List<String> WIRES = List.of("native", "nacos", "http");
+
     private Main() {}
 
     /**
@@ -338,6 +340,13 @@ public final class Main implements Callable<Integer> {
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
                         + ", growth, tenfold, all, streams, peers, eureka, sdk or jmh)"));
+        if (!wanted.runsOver(wire)) {
+            List<String> suitable = WIRES.stream()
+                    .filter(name -> wanted.runsOver(wire(name, Security.NONE)))
+                    .toList();
+            throw new BenchException(
+                    "--wire: " + wireName + " with " + workload + " (expected: " + String.join(" or ", suitable) + ')');
+        }
         if (!possible.contains(wanted)) {
             throw new BenchException("workload: " + workload + " with --wire=" + wireName
                     + (servers.canBeRepeated() ? "" : " and --target or --nodes") + " (expected: "
@@ -411,11 +420,15 @@ public final class Main implements Callable<Integer> {
     }
 
     private WireProtocol wire(Security security) {
-        return switch (wireName) {
+        return wire(wireName, security);
+    }
+
+    private static WireProtocol wire(String name, Security security) {
+        return switch (name) {
             case "native" -> new NativeProtocol(security);
             case "nacos" -> new NacosProtocol(security);
             case "http" -> new HttpProtocol(security);
-            default -> throw new BenchException("--wire: " + wireName + " (expected: native, nacos or http)");
+            default -> throw new BenchException("--wire: " + name + " (expected: native, nacos or http)");
         };
     }
 

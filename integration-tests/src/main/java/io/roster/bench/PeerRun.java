@@ -141,7 +141,9 @@ final class PeerRun {
                         }
                     }
                     List<Result> measured = run(workload(step), plan.orElse(step.sizes()), working);
-                    table.add(step, measured.stream().map(Result::server).toList(), substitutes);
+                    // The table comes up to an hour later, and never if the run is stopped.
+                    table.add(step, measured.stream().map(Result::server).toList(), substitutes)
+                            .forEach(System.err::println);
                     results.addAll(measured);
                 }
             } catch (BenchException failure) {

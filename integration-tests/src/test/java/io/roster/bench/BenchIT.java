@@ -22,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -241,6 +242,27 @@ class BenchIT {
                 .content()
                 .contains("|  | roster | etcd |")
                 .containsPattern("\\| query: lists of 100 instances, 1/s \\| [1-9][^|]* \\| - \\|");
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void theComparisonShowsTheRowsOfAWorkBeforeTheNextOneBegins() throws IOException, InterruptedException {
+        run(0, "peers", "--work=register,query", "--without=roster-nacos,nacos,r-nacos,etcd");
+
+        assertThat(BenchProgram.progress(output()))
+                .content()
+                .containsSubsequence("\n| register: new instances, 1/s | ", "\nquery roster ", "\n| query: lists");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"outage, native, nacos", "fanout, http, native or nacos"})
+    void aWorkloadNamesTheProtocolsThatItNeeds(String workload, String wire, String expected)
+            throws IOException, InterruptedException {
+        BenchProgram.run(output(), List.of(workload, "--wire=" + wire), 1);
+
+        assertThat(BenchProgram.progress(output()))
+                .content()
+                .contains("--wire: " + wire + " with " + workload + " (expected: " + expected + ')');
     }
 
     /** Runs one workload, which must have used the numbers that it was given. */

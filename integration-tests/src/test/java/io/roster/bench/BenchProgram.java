@@ -42,15 +42,21 @@ final class BenchProgram {
         Process bench = ServerProgram.process(command, Map.of())
                 .redirectErrorStream(false)
                 .redirectOutput(output.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(progress(output).toFile())
                 .start();
         try {
             assertThat(bench.waitFor(10, TimeUnit.MINUTES)).isTrue();
         } finally {
             bench.destroy();
+            Files.copy(progress(output), System.err);
         }
         assertThat(bench.exitValue()).isEqualTo(status);
         return results(output);
+    }
+
+    /** The file with the standard error of the run that has written this output. */
+    static Path progress(Path output) {
+        return output.resolveSibling(output.getFileName() + ".err");
     }
 
     private static List<JsonNode> results(Path output) throws IOException {

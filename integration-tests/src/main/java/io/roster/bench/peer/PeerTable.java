@@ -8,7 +8,6 @@ import io.roster.bench.result.Spread;
 import io.roster.bench.result.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +17,7 @@ public final class PeerTable {
     static final String NOT_MEASURED = "-";
 
     private final List<String> registries;
-    private final Map<String, List<String>> rows = new LinkedHashMap<>();
+    private final List<String> rows = new ArrayList<>();
 
     /**
      * @param registries the names of the columns
@@ -32,8 +31,10 @@ public final class PeerTable {
      *
      * @param measured the figures of each registry that did the work
      * @param substitutes what happens instead in the other registries; the first row contains it
+     * @return the lines of these rows
      */
-    public void add(PeerWork work, List<Series> measured, Map<String, String> substitutes) {
+    public List<String> add(PeerWork work, List<Series> measured, Map<String, String> substitutes) {
+        List<String> added = new ArrayList<>();
         Map<String, Map<Figure, Spread>> spreads = new HashMap<>();
         measured.forEach(series -> spreads.put(series.name(), series.forTables().spreads()));
         for (PeerFigure row : work.figures()) {
@@ -44,8 +45,10 @@ public final class PeerTable {
                 String substitute = isFirst ? substitutes.getOrDefault(registry, "") : "";
                 cells.add(spread == null ? text(substitute) : Table.text(spread.times(row.scale())));
             }
-            rows.put(work.name() + ": " + row.label(), cells);
+            added.add(line(work.name() + ": " + row.label(), cells));
         }
+        rows.addAll(added);
+        return added;
     }
 
     private static String text(String substitute) {
@@ -57,7 +60,7 @@ public final class PeerTable {
         List<String> lines = new ArrayList<>();
         lines.add(line("", registries));
         lines.add("|---".repeat(1 + registries.size()) + '|');
-        rows.forEach((name, cells) -> lines.add(line(name, cells)));
+        lines.addAll(rows);
         return lines;
     }
 
