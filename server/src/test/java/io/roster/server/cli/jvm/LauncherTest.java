@@ -87,7 +87,15 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"JAVA_OPTS,-Xmx128m", "JAVA_TOOL_OPTIONS,-Xmx32m", "JAVA_OPTS,-XX:MaxRAMPercentage=0.001"})
+    @CsvSource({
+        "JAVA_OPTS,-Xmx128m",
+        "JAVA_TOOL_OPTIONS,-Xmx32m",
+        "JAVA_OPTS,-XX:MaxRAMPercentage=0.001",
+        "JAVA_OPTS,-XX:ErgoHeapSizeLimit=128m",
+        "JAVA_OPTS,-mx128m",
+        "JAVA_TOOL_OPTIONS,\"-Xmx128m\"",
+        "JDK_JAVA_OPTIONS,-Da=b '-Xmx128m'"
+    })
     void aSmallHeapIsLeftToTheJvm(String variable, String size) throws Exception {
         assertThat(run(Map.of(variable, size), "server"))
                 .contains("-Xlog:disable")
