@@ -356,7 +356,16 @@ public final class Registration extends ClientRegistration implements ClientActi
         if (client instanceof ConnectionBasedClient stream) {
             return stream.session() == null && (stream.isClosed() || stream.disconnectedAtMs() != null);
         }
-        return isOrphan() && !isLeased() && ((RemoteClient) client).session() == null;
+        return isOrphan() && isRemoteStreamWithoutSession();
+    }
+
+    /** Whether it is abandoned, or another server may know that it is. */
+    boolean mayBeAbandoned() {
+        return isAbandoned() || isRemoteStreamWithoutSession();
+    }
+
+    private boolean isRemoteStreamWithoutSession() {
+        return client instanceof RemoteClient remote && !remote.isLeased() && remote.session() == null;
     }
 
     /** Whether this server sends it to the other servers. They receive persistent instances through the durable log. */

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -393,14 +394,15 @@ final class RemoteClaims {
 
     /** See {@link Tombstone#ABANDONED}. */
     void deregisterAbandoned(ServiceState service, InstanceKey key) {
-        service.claims(key).stream().filter(Registration::isAbandoned).forEach(this::remove);
+        deregisterAbandoned(service, key, claims.stamps().next());
+    }
+
+    private void deregisterAbandoned(ServiceState service, InstanceKey key, long lastStamp) {
+        service.claims(key).stream()
+                .filter(claim -> claim.isAbandoned() && claim.stamp() <= lastStamp)
+                .forEach(this::remove);
         if (listener != null) {
-            tombstones.add(
-                    service.name(),
-                    new Tombstone(
-                            new ClaimKey(Tombstone.ABANDONED, key),
-                            0,
-                            claims.stamps().next()));
+            tombstones.add(service.name(), new Tombstone(new ClaimKey(Tombstone.ABANDONED, key), 0, lastStamp));
             sendTombstones(service, key);
         }
     }
@@ -408,8 +410,27 @@ final class RemoteClaims {
     /** A claim was removed because its client has ended here. If another server has taken it over, it stays there. */
     void onReleased(Registration claim) {
         removeOrphans(claim.state(), claim.instance().key());
+        removeAbandonedBefore(claim, older -> true);
         if (claim.client().sessionNumber() > 1) {
             addTombstone(claim, claim.sessionNumber(), claim.stamp());
+        }
+    }
+
+    /** A claim was removed because its client is missing. It may be reconnecting, so older claims with its values stay. */
+    void onLost(Registration claim) {
+        removeAbandonedBefore(claim, older -> !older.instance().equals(claim.instance()));
+    }
+
+    /**
+     * A Nacos client leaves the claims of its earlier connections behind. When its last claim ends, consumers would get
+     * those again, for example enabled although it has disabled the instance since.
+     */
+    private void removeAbandonedBefore(Registration ended, Predicate<Registration> isOutdated) {
+        InstanceKey key = ended.instance().key();
+        if (ended.state().claims(key).stream()
+                .filter(other -> other.mayBeAbandoned() && ended.isNewerThan(other))
+                .anyMatch(isOutdated)) {
+            deregisterAbandoned(ended.state(), key, ended.stamp() - 1);
         }
     }
 

@@ -256,6 +256,9 @@ final class ServiceEditor implements EditableService {
                 shard.heartbeats.services().forget(claim.state());
             } else {
                 shard.claims.removeLost(claim, RemovalReason.LOST);
+                if (claim.isOwn()) {
+                    shard.remoteClaims.onLost(claim);
+                }
             }
         }
     }
