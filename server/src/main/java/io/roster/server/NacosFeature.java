@@ -126,6 +126,7 @@ public final class NacosFeature {
                 maxUdpSubscribers,
                 parts.limits.listening());
         access.onChange(udp::endAll);
+        node.fanouts().returning().watchPollers(udp::hasSubscribers);
         Supplier<List<NacosRoutes>> routes = () -> {
             NacosServerCalls server = serverCalls(switches);
             return List.of(serverRoutes(server, metrics, mover), configRoutes(), namingRoutes(server, switches, udp));

@@ -5,14 +5,17 @@ package io.roster.server;
 import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.ServerState;
+import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.node.RegistryNode;
+import io.roster.server.push.ReturningSubscribers;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import io.roster.server.storage.raft.LogPeers;
+import io.roster.server.storage.warmstart.PollerFile;
 import io.roster.server.transport.probe.NetworkProber;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -69,6 +72,9 @@ public final class RosterServer implements AutoCloseable {
             afterJoin.accept(group.members());
             // Begin the startup grace after joining, which could otherwise use it up.
             node.start(data.saved().earlier());
+            if (data.saved().isOn()) {
+                rememberPollers(base);
+            }
             node.registry().whenPublished().join();
             data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
             NetworkProber prober = resources.add(
@@ -85,6 +91,19 @@ public final class RosterServer implements AutoCloseable {
             resources.close();
             throw failure;
         }
+    }
+
+    /** Nacos 1.x subscribers back off only while no member serves them. */
+    private void rememberPollers(ServerBase base) {
+        ReturningSubscribers returning = node.fanouts().returning();
+        PollerFile file = resources.add(new PollerFile(base.config().dataDirectory(), base.workers()));
+        boolean isServedElsewhere = group.members().all().stream()
+                .anyMatch(member -> member.info().phase() == MemberInfo.Phase.SERVING);
+        if (file.exists() && !isServedElsewhere) {
+            returning.awaitPolls(
+                    node.startupGrace(), node.registry().lists().states().isIncomplete());
+        }
+        file.follow(returning::hasPollers);
     }
 
     /**

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.push;
 
+import io.roster.server.client.StartupGrace;
 import io.roster.server.loop.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -18,11 +20,16 @@ public final class ReturningSubscribers {
     /** Clients try to connect at least every 5 s, and Nacos clients subscribe up to 3 s later. */
     private static final long AFTER_RESTART_MS = 8_000;
 
+    /** After failed polls, a Nacos 1.x client waits up to this long for its next one ({@code HostReactor}, Nacos 1.4). */
+    private static final long POLL_BACKOFF_MS = 60_000;
+
     private static final long CHECK_MS = 100;
 
     private final EventLoop loop;
     private volatile BooleanSupplier hasJustStarted = () -> false;
     private volatile Supplier<String> inCluster = () -> "";
+    private volatile BooleanSupplier hasPollers = () -> false;
+    private volatile BooleanSupplier arePollsAwaited = () -> false;
     private volatile boolean hadEarlierRun;
     private volatile boolean isStopping;
 
@@ -39,6 +46,30 @@ public final class ReturningSubscribers {
     /** Restored state or a returning client shows that this is not the first start. */
     public void onEarlierRun() {
         hadEarlierRun = true;
+    }
+
+    /** Sets the source of whether there are subscribers that renew their subscriptions by polling. */
+    public void watchPollers(BooleanSupplier arePresent) {
+        hasPollers = arePresent;
+    }
+
+    /** Whether such subscribers are present or awaited, so that the next run must await them. */
+    public boolean hasPollers() {
+        return hasPollers.getAsBoolean() || arePollsAwaited.getAsBoolean();
+    }
+
+    /**
+     * Awaits such subscribers of the earlier run. Called right after the start, and has no effect without a startup grace.
+     *
+     * @param areListsIncomplete whether their polls keep failing until the startup grace ends
+     */
+    public void awaitPolls(StartupGrace grace, boolean areListsIncomplete) {
+        if (grace.isOver()) {
+            return;
+        }
+        AtomicLong endMs = new AtomicLong(areListsIncomplete ? Long.MAX_VALUE : loop.nowMs() + POLL_BACKOFF_MS);
+        grace.whenOver(() -> endMs.accumulateAndGet(loop.nowMs() + POLL_BACKOFF_MS, Math::min));
+        arePollsAwaited = () -> loop.nowMs() < endMs.get() && !grace.isEndedEarly();
     }
 
     void onStopping() {
@@ -85,6 +116,9 @@ public final class ReturningSubscribers {
         }
         if (isStopping) {
             return "a server is stopping";
+        }
+        if (arePollsAwaited.getAsBoolean()) {
+            return "a server has just restarted, and Nacos 1.x clients can take a minute to poll it again";
         }
         return hadEarlierRun && hasJustStarted.getAsBoolean() ? "a server has just restarted" : "";
     }

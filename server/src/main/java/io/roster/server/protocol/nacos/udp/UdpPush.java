@@ -72,7 +72,9 @@ public final class UdpPush implements AutoCloseable {
     private final Map<Target, UdpSubscription> subscriptions = new HashMap<>();
     private final ByteBuffer incoming = ByteBuffer.allocate(MAX_ACK_BYTES);
     private @Nullable DatagramChannel channel;
-    private EventLoop.@Nullable Timer ticks;
+
+    /** Runs while there are subscriptions. */
+    private volatile EventLoop.@Nullable Timer ticks;
 
     /**
      * The address and the list of a subscription.
@@ -162,6 +164,11 @@ public final class UdpPush implements AutoCloseable {
             subscriptions.values().forEach(UdpSubscription::end);
             subscriptions.clear();
         });
+    }
+
+    /** Any thread. */
+    public boolean hasSubscribers() {
+        return ticks != null;
     }
 
     boolean isEnabled() {
