@@ -15,6 +15,7 @@ ROWS = {
     "fresh-register: the first 20,000, 1/s": "Registrations, new server",
     "query: lists of 100 instances, 1/s": "Queries",
     "fanout: until the last subscriber has a change, p50, ms": "One change to 1,000 subscribers",
+    "outage: restart until 5,000 clients are back, s": "Restart with 5,000 clients",
     "startup: RSS after the start, MiB": "Memory after startup",
     "durable: configurations, 1 at a time, 1/s": "Writes, one at a time",
     "durable: configurations, 64 at a time, 1/s": "Writes, 64 at a time",
