@@ -97,8 +97,8 @@ public final class RosterServer implements AutoCloseable {
     private void rememberPollers(ServerBase base) {
         ReturningSubscribers returning = node.fanouts().returning();
         PollerFile file = resources.add(new PollerFile(base.config().dataDirectory(), base.workers()));
-        boolean isServedElsewhere = group.members().all().stream()
-                .anyMatch(member -> member.info().phase() == MemberInfo.Phase.SERVING);
+        boolean isServedElsewhere =
+                group.members().all().stream().anyMatch(member -> member.info().phase() == MemberInfo.Phase.SERVING);
         if (file.exists() && !isServedElsewhere) {
             returning.awaitPolls(
                     node.startupGrace(), node.registry().lists().states().isIncomplete());
