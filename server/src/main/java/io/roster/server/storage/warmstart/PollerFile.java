@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 
 /**
  * The empty file {@code registry.pollers}, which exists while the server has Nacos 1.x subscribers. They can return
- * much later than other clients, and nothing else tells the next run of them. Thread: any; it writes on a lane, and its
- * lock guards its state.
+ * much later than other clients after a restart, and the registry snapshot does not contain subscriptions. Thread: any;
+ * it writes on a lane, and its lock guards its state.
  */
 public final class PollerFile implements AutoCloseable {
 

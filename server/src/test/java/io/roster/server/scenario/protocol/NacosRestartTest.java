@@ -26,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the consumers of old Nacos clients get, and operators are told, while a restarted server awaits its clients. */
+/** Instance lists and propagation reports while a restarted server waits for its Nacos clients. */
 @Tag("server")
 @Tag("gate")
 class NacosRestartTest extends Sites {
