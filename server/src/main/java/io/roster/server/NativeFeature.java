@@ -9,6 +9,7 @@ import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.roster.NativeServices;
 import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.call.ServerAddresses;
 import io.roster.server.protocol.roster.config.ConfigWatchParts;
 import io.roster.server.protocol.roster.config.ConfigWatches;
 import io.roster.server.protocol.roster.config.WithheldWatches;
@@ -37,6 +38,7 @@ public final class NativeFeature {
         ConfigParts configs = parts.configs;
 
         OpenStreams streams = new OpenStreams();
+        ServerAddresses addresses = new ServerAddresses(members);
         RegisteredSpellings spellings = new RegisteredSpellings(node.registry(), node.clients());
         RegistryCalls registryCalls = new RegistryCalls(
                 node.registry(),
@@ -64,6 +66,7 @@ public final class NativeFeature {
                 decoder,
                 parts.limits.streams(),
                 streams,
+                addresses,
                 maxGracePeriodMs);
         ConfigWatchParts watchParts = new ConfigWatchParts(
                 access,
@@ -89,6 +92,7 @@ public final class NativeFeature {
                 configs.calls,
                 new ConfigWatches(watchParts),
                 streams,
+                addresses,
                 access,
                 node.clients().usages(),
                 members);

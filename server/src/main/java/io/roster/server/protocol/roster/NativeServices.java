@@ -20,7 +20,6 @@ import io.roster.server.protocol.roster.registry.RegistryStreams;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.transport.grpc.ProtectedService;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -55,15 +54,13 @@ public final class NativeServices implements Protocol {
     private final List<Consumer<UnaryMethods>> configCalls;
     private final ConfigWatches configWatches;
     private final OpenStreams streams;
+    private final ServerAddresses addresses;
     private final AccessControl access;
     private final PrincipalUsages usages;
     private final Members members;
 
     /** Confined to the loop of {@link #balance}. */
     private boolean hadQuorum = true;
-
-    /** The addresses that were sent to the clients; confined to the loop of {@link #announceServers}. */
-    private final Set<String> announced = new HashSet<>();
 
     /**
      * @param configCalls these add the unary calls of the Config service
@@ -75,6 +72,7 @@ public final class NativeServices implements Protocol {
             List<Consumer<UnaryMethods>> configCalls,
             ConfigWatches configWatches,
             OpenStreams streams,
+            ServerAddresses addresses,
             AccessControl access,
             PrincipalUsages usages,
             Members members) {
@@ -83,6 +81,7 @@ public final class NativeServices implements Protocol {
         this.configCalls = configCalls;
         this.configWatches = configWatches;
         this.streams = streams;
+        this.addresses = addresses;
         this.access = access;
         this.usages = usages;
         this.members = members;
@@ -133,7 +132,7 @@ public final class NativeServices implements Protocol {
 
     @Override
     public void balance(int leaving) {
-        announceServers();
+        addresses.announceTo(streams);
         announceQuorum();
         if (leaving > 0) {
             moveClients(leaving);
@@ -161,17 +160,6 @@ public final class NativeServices implements Protocol {
             streams.onQuorum(hasQuorum);
         }
         hadQuorum = hasQuorum;
-    }
-
-    /** Sends all clients the servers of the cluster if another one has connected. Called on one loop. */
-    private void announceServers() {
-        // Those of the gRPC ports: no main port has this number.
-        List<String> servers = ServerAddresses.of(members, -1);
-        if (servers.size() > 1 && !announced.containsAll(servers)) {
-            streams.announce();
-        }
-        // Those that are missing now may return, and the clients keep them.
-        announced.addAll(servers);
     }
 
     /** Asks some clients to connect to another server of the cluster. Their streams end when they have done so. */

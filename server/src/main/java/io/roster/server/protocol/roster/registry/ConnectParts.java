@@ -16,6 +16,7 @@ import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.protocol.roster.call.OpenStreams;
+import io.roster.server.protocol.roster.call.ServerAddresses;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.AccessControl;
@@ -45,6 +46,7 @@ public record ConnectParts(
         NativeDecoder decoder,
         StreamLimits limits,
         OpenStreams streams,
+        ServerAddresses addresses,
         long maxGracePeriodMs) {
 
     /** Converts the {@code have} of a request to the argument of {@link Outbox#subscribe}. */

@@ -14,7 +14,6 @@ import io.roster.server.client.PrincipalUsage;
 import io.roster.server.config.ListenerSession;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.roster.call.OpenStreams;
-import io.roster.server.protocol.roster.call.ServerAddresses;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.CallerAttributes;
@@ -215,8 +214,8 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         onLoop(() -> {
             if (opener.session() != null && isServing()) {
                 out().send(ServerMessage.newBuilder()
-                        .setServers(
-                                Servers.newBuilder().addAllServers(ServerAddresses.of(parts.members(), out().port())))
+                        .setServers(Servers.newBuilder()
+                                .addAllServers(parts.addresses().listForClient(out().port())))
                         .build());
             }
         });

@@ -20,7 +20,6 @@ import io.roster.server.client.SessionHash;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.roster.call.ServerAddresses;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Outbox;
 import io.roster.server.security.principal.Caller;
@@ -308,6 +307,6 @@ final class Handshake {
                 .setServerVersion(identity.version())
                 .setGracePeriodMs(gracePeriodMs)
                 .setAcceptsImplicitSubscriptions(true)
-                .addAllServers(ServerAddresses.of(parts.members(), out.port()));
+                .addAllServers(parts.addresses().listForClient(out.port()));
     }
 }
