@@ -56,6 +56,7 @@ await page.keyboard.press('ControlOrMeta+f');
 await page.getByLabel('Find:').fill('wrong');
 await page.keyboard.press('Enter');
 await page.locator('.cm-searching').waitFor();
+await page.keyboard.press('Escape');
 await page.keyboard.press('Tab');
 await page.keyboard.press('Tab');
 assert.equal(await page.locator(':focus').innerText(), 'Go to line 2');

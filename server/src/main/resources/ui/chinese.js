@@ -3,7 +3,7 @@
 
 // The Chinese translation of each text.
 export const chinese = {
-  '(Ctrl+G finds the next match)': '（Ctrl+G 查找下一个）',
+  '(Enter finds the next match)': '（按 Enter 查找下一个）',
   '(there may be others)': '（可能还有其他）',
   '(and clients that poll)': '（以及轮询的客户端）',
   '* for all': '* 表示全部',

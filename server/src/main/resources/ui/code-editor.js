@@ -23,7 +23,11 @@ const MAX_GROWING_LENGTH = 50_000;
 /** @param {HTMLElement} parent */
 async function createEditor(parent) {
   await Promise.all([load('codemirror.css'), ...ADDONS.map((name) => load('codemirror.js', `codemirror-${name}.js`))]);
-  const editor = Reflect.get(window, 'CodeMirror')(parent, {
+  const CodeMirror = Reflect.get(window, 'CodeMirror');
+  // The search field keeps the focus, because a second Enter in the editor would replace the selected match.
+  const { findPersistent: find, findPersistentNext: findNext, findPersistentPrev: findPrev } = CodeMirror.commands;
+  Object.assign(CodeMirror.commands, { find, findNext, findPrev });
+  const editor = CodeMirror(parent, {
     theme: 'roster',
     lineNumbers: true,
     lineWrapping: true,
@@ -33,7 +37,7 @@ async function createEditor(parent) {
     screenReaderLabel: t('Content'),
     // Tab moves the focus, so that the keyboard can leave the editor.
     extraKeys: { Tab: false, 'Shift-Tab': false },
-    phrases: { 'Search:': t('Find:'), '(Use /re/ syntax for regexp search)': t('(Ctrl+G finds the next match)') },
+    phrases: { 'Search:': t('Find:'), '(Use /re/ syntax for regexp search)': t('(Enter finds the next match)') },
   });
   // The text field lies outside the scrolling area, which therefore needs its own tab stop.
   Object.assign(editor.getScrollerElement(), { tabIndex: 0, role: 'group', ariaLabel: t('Lines') });
