@@ -29,7 +29,7 @@ class AnnouncedServersTest {
             new NativeWireServer(TestNode.withOneLoop().withMembers(new Members() {
                 @Override
                 public List<MemberView> all() {
-                    return List.of(member("a"), member("b"), member("c"));
+                    return List.of(member("a", State.SELF), other("b"), other("c"));
                 }
             }));
 
@@ -103,8 +103,11 @@ class AnnouncedServersTest {
         return known;
     }
 
-    private MemberView member(String host) {
-        State state = host.equals("a") ? State.SELF : lost.contains(host) ? State.LOST : State.CONNECTED;
+    private MemberView other(String host) {
+        return member(host, lost.contains(host) ? State.LOST : State.CONNECTED);
+    }
+
+    private static MemberView member(String host, State state) {
         MemberInfo info = new MemberInfo(host, host, 8848, 9848, 1, "", MemberInfo.Phase.SERVING, 0);
         return new MemberView(host + ":7848", state, 0, false, info, 0, 0, Replication.NONE, List.of());
     }
