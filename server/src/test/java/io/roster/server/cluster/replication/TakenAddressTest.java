@@ -27,6 +27,7 @@ class TakenAddressTest {
 
     private static final String A = "10.0.0.1:80";
     private static final String B = "10.0.0.2:80";
+    private static final String PYTHON = "Nacos-Python-Client:v3.2.0";
 
     private final TestCluster cluster = new TestCluster(3, new Random(1));
     private final List<StreamClient> streams = new ArrayList<>();
@@ -249,6 +250,32 @@ class TakenAddressTest {
         duringSilence(() -> cluster.node(member).providerInProcess("s@" + A).registers("t", A));
 
         assertListed(A, B);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "0, true", "1, true"})
+    void aSlowNacosClientMayRegisterANewServiceBeforeItRepeatsItsOthers(int member, boolean restarts) {
+        for (String address : List.of(A, B)) {
+            StreamClient client = cluster.node(0).nacosProvider(PYTHON);
+            client.registers("s", address);
+            streams.add(client);
+        }
+        cluster.pass(3_000);
+        if (restarts) {
+            TestCluster.Disk disk = cluster.save(0);
+            cluster.kill(0);
+            cluster.start(0, disk);
+            startProbesOf(0);
+        } else {
+            loseStreams(0);
+        }
+        cluster.pass(500);
+
+        cluster.node(member).nacosProvider(PYTHON).registers("t", A);
+        cluster.node(member).nacosProvider("Nacos-Rust-Client:0.8.0").registers("t", B);
+        cluster.pass(29_000);
+
+        assertListed(A);
     }
 
     @Test

@@ -3,6 +3,8 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
+import io.roster.server.client.ClientIdentity;
+import io.roster.server.client.NacosLibraries;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.StampClock;
@@ -28,7 +30,7 @@ public final class TakenAddresses {
 
     private static final long SEARCH_MS = 500;
 
-    /** A Nacos client that has reconnected may register a new service up to 3 s before it repeats its other ones. */
+    /** After a reconnect, a quick Nacos client may register a new service up to 3 s before it repeats its other ones. */
     private static final long SETTLED_MS = 4_000;
 
     /** Services and registrations in one slice: less than a millisecond. */
@@ -128,9 +130,23 @@ public final class TakenAddresses {
         if (claim.isTimedOut() || claim.leaseVerdict != null || client.absence() != null) {
             return false;
         }
+        if (mayBeSlowReconnect(claim, missing)) {
+            return false;
+        }
         // All leases of an address have the same client, which does not tell their processes apart.
         return (claim.isLeased() && missing.isLeased())
                 || client.processId().isEmpty()
                 || !client.processId().equals(missing.client().processId());
+    }
+
+    /**
+     * A Nacos client reconnects under a new ID. A slow one can then register a new service 30 s before it repeats its
+     * other ones, and only its library shows that it may be the missing client.
+     */
+    private static boolean mayBeSlowReconnect(Registration claim, Registration missing) {
+        String library = ClientIdentity.of(claim.client(), claim.isLeased()).library();
+        return !library.isEmpty()
+                && !NacosLibraries.returnsQuickly(library)
+                && library.equals(missing.client().library());
     }
 }
