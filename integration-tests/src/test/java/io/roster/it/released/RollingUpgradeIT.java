@@ -463,7 +463,13 @@ class RollingUpgradeIT {
 
     private void assertThatProgramsHadNoFault() throws Exception {
         for (int i = 0; i < programs.size(); i++) {
-            assertThat(programs.get(i).call()).as("faults of program-%d", i).isEqualTo(Set.of());
+            List<Object> faults = new ArrayList<>((Set<?>) programs.get(i).call());
+            if (i == 0 && servers.size() > 1) {
+                // A member of 0.7 can remove an instance of the first SDK before it arrives from the client's next
+                // member. FirstSdkFailoverIT checks these lists with today's members.
+                faults.removeIf(fault -> fault.toString().matches("(pushed|read) .*"));
+            }
+            assertThat(faults).as("faults of program-%d", i).isEmpty();
         }
     }
 

@@ -292,4 +292,10 @@ final class NativeWireServer implements AutoCloseable {
         services.balance(0);
         node.settle();
     }
+
+    /** Asks one client to move to another member. */
+    void askToLeave() {
+        services.balance(1);
+        node.settle();
+    }
 }

@@ -171,7 +171,13 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     @Override
     protected void onHalfClosed() {
         isHalfClosed = true;
-        endIfDone();
+        if (isAskedToLeave.get()) {
+            // The client may have just registered with another member. Its instances must arrive before they end here.
+            replies.expect();
+            var unused = parts.members().catchUp().thenRun(() -> replies.complete(() -> {}));
+        } else {
+            endIfDone();
+        }
     }
 
     @Override
