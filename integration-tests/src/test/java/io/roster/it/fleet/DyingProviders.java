@@ -167,12 +167,13 @@ final class DyingProviders implements Closeable {
         Instant start = Instant.now();
         for (Victim victim : victims) {
             assertThat(victim.dropped.values()).as(victim.provider.service).allMatch(Optional::isEmpty);
-            victim.diedAt = Instant.now();
             if (victim.limit.fate == Fate.FREEZES) {
                 victim.provider.freeze();
             } else {
                 victim.provider.vanish();
             }
+            // Until now, it may have sent heartbeats.
+            victim.diedAt = Instant.now();
         }
         for (int index = 0; index < TAKEOVERS.size(); index++) {
             for (Victim victim : victims) {
