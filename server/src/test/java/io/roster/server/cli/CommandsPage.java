@@ -22,6 +22,9 @@ final class CommandsPage {
 
     private static final String HEADER = "| argument | meaning |\n|---|---|\n";
 
+    /** These share one table, and have no section of their own. */
+    private static final List<String> IN_TABLE = List.of("server", "logout", "completion", "version", "help");
+
     private CommandsPage() {}
 
     static String text() {
@@ -39,12 +42,11 @@ final class CommandsPage {
         String page = """
         # Commands
 
-        This page lists every `roster` command with its options and examples. `roster help` prints the overview below, and
-        `roster help COMMAND` prints the section of one command. If you are new to Roster, begin with
+        This page lists every `roster` command with its options and examples. `roster help` describes each command in one
+        line, and `roster help COMMAND` prints its section. If you are new to Roster, begin with
         [First steps](getting-started.md). For scripts, see also the [exit codes](exit-codes.md).
 
-        ```text
-        %s```
+        %s
 
         ## Shared options
 
@@ -126,12 +128,12 @@ final class CommandsPage {
         | `roster help [COMMAND]` | Lists the commands, or describes one. |
 
         %s%s""".formatted(
-                        Help.overview(),
+                        index(),
                         HEADER + String.join("", shared),
                         HEADER + String.join("", scope),
                         wrapped(variables),
                         sections(clientCommands().stream(), described),
-                        examples(Stream.of("server", "logout", "completion", "version", "help")
+                        examples(IN_TABLE.stream()
                                         .flatMap(name -> Examples.of(name).stream())
                                         .toList())
                                 .stripLeading(),
@@ -157,6 +159,25 @@ final class CommandsPage {
         return all.values().stream()
                 .sorted(Comparator.comparing(spec -> spec.name().split(" ", 2)[0]))
                 .toList();
+    }
+
+    /** Links each command, in the groups of {@code roster help}. */
+    private static String index() {
+        return Stream.of(Help.overview().split("\n\n"))
+                .map(group -> group.lines().toList())
+                .filter(lines -> lines.size() > 1)
+                .filter(lines -> !List.of("Common options:", "Aliases:").contains(lines.get(0)))
+                .map(lines -> lines.stream()
+                        .skip(1)
+                        .map(line -> link(line.strip().split(" {2}", 2)[0]))
+                        .collect(Collectors.joining(", ", "- **" + lines.get(0) + "** ", "")))
+                .map(item -> item.replaceAll("(.{1,117})(?:(,) |$)", "$1$2\n  ").strip())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String link(String command) {
+        return "[%s](#%s)"
+                .formatted(command, IN_TABLE.contains(command) ? "local-commands" : command.replace(' ', '-'));
     }
 
     private static String sections(Stream<CommandSpec> commands, List<String> described) {
