@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.roster.proto.v1.ClientKind;
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.Instance;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.fixture.TestNode;
@@ -52,6 +54,24 @@ class LeavingClientTest {
         node.settle();
         assertThat(node.list("orders")).isEmpty();
         assertThat(stream.end()).isEqualTo(Status.OK);
+    }
+
+    @Test
+    void aStoppingMemberWaitsForAnOldSdkButNotForAnUnknownClient() {
+        wire.askToLeave();
+        assertThat(wire.awaitsLeavingClients()).isFalse();
+
+        TestStream oldSdk = wire.connects();
+        oldSdk.requestOk(ClientMessage.newBuilder()
+                .setHello(Hello.newBuilder()
+                        .setClientKind(ClientKind.CLIENT_KIND_CONNECTION)
+                        .setSdkName("roster-java")));
+        wire.askToLeave();
+        assertThat(wire.awaitsLeavingClients()).isTrue();
+
+        catchUp.complete(true);
+        oldSdk.halfCloses();
+        assertThat(wire.awaitsLeavingClients()).isFalse();
     }
 
     @Test

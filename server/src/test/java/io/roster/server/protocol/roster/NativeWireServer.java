@@ -298,4 +298,8 @@ final class NativeWireServer implements AutoCloseable {
         services.balance(1);
         node.settle();
     }
+
+    boolean awaitsLeavingClients() {
+        return services.awaitsLeavingClients();
+    }
 }

@@ -5,6 +5,7 @@ package io.roster.server.protocol.roster.registry;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.proto.v1.GoAway;
+import io.roster.proto.v1.Hello;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.Servers;
 import io.roster.server.client.ClientStream;
@@ -37,6 +38,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     private static final long MOVED_MS = 1_000;
 
+    /** Every release of the Java SDK sends this name, and moves when it is asked to. */
+    private static final String JAVA_SDK = "roster-java";
+
     /** What the client was last told about this member's quorum. */
     private enum Quorum {
         NOT_FOLLOWED,
@@ -53,6 +57,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
     private String process = "";
 
     private volatile Quorum toldQuorum = Quorum.NOT_FOLLOWED;
+
+    /** Whether the client is known to change servers by itself. A stopping member does not wait for others. */
+    private volatile boolean movesByItself;
 
     /** Until when the client may move because it was told of a lost quorum. */
     private long searchEndMs = Long.MIN_VALUE;
@@ -121,8 +128,10 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
                         .within("hello");
             }
             Handshake handshake = Handshake.read(parts, caller, decoded.message());
-            process = Text.shown(decoded.message().getHello().getProcess());
-            toldQuorum = decoded.message().getHello().getFollowsQuorum() ? Quorum.PRESENT : Quorum.NOT_FOLLOWED;
+            Hello hello = decoded.message().getHello();
+            process = Text.shown(hello.getProcess());
+            toldQuorum = hello.getFollowsQuorum() ? Quorum.PRESENT : Quorum.NOT_FOLLOWED;
+            movesByItself = hello.getFollowsQuorum() || hello.getSdkName().equals(JAVA_SDK);
             opener.start(handshake);
         } else if (session == null) {
             throw RegistryException.precondition(
@@ -209,10 +218,9 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
         return true;
     }
 
-    /** Only a client that follows the quorum is known to change servers by itself. */
     @Override
     public boolean isSeekingServer() {
-        return isAskedToLeave.get() && toldQuorum != Quorum.NOT_FOLLOWED && !hasMovedToAnotherServer;
+        return isAskedToLeave.get() && movesByItself && !hasMovedToAnotherServer;
     }
 
     @Override
