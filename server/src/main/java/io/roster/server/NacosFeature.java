@@ -119,7 +119,7 @@ public final class NacosFeature {
             InetSocketAddress udpSource,
             int maxUdpSubscribers) {
         UdpPush udp = new UdpPush(
-                node.fanouts().all().get(0),
+                node.fanouts(),
                 node.registry().limits(),
                 switches,
                 udpSource,

@@ -23,6 +23,12 @@ public final class ReturningSubscribers {
     /** After failed polls, a Nacos 1.x client waits up to this long for its next one ({@code HostReactor}, Nacos 1.4). */
     private static final long POLL_BACKOFF_MS = 60_000;
 
+    /** What a poll may come later than its interval, for example because the client first tries a stopped member. */
+    private static final long POLL_DELAY_MS = 2_000;
+
+    /** A Nacos 1.x client sends each poll to a random member, so in this time every member gets one. */
+    private static final long POLL_MEMORY_MS = 300_000;
+
     private static final long CHECK_MS = 100;
 
     private final EventLoop loop;
@@ -32,6 +38,11 @@ public final class ReturningSubscribers {
     private volatile BooleanSupplier arePollsAwaited = () -> false;
     private volatile boolean hadEarlierRun;
     private volatile boolean isStopping;
+    private volatile boolean isMember;
+    private volatile long startMs;
+    private volatile long pollIntervalMs;
+    private volatile long pollersKnownUntilMs = Long.MIN_VALUE;
+    private volatile long pollsDueUntilMs = Long.MIN_VALUE;
 
     ReturningSubscribers(EventLoop loop) {
         this.loop = loop;
@@ -39,7 +50,8 @@ public final class ReturningSubscribers {
 
     /** Clients can connect from now on. The startup grace can shorten their time to return, but not prolong it. */
     public void onStart(BooleanSupplier isStartupGraceOver) {
-        long endMs = loop.nowMs() + AFTER_RESTART_MS;
+        startMs = loop.nowMs();
+        long endMs = startMs + AFTER_RESTART_MS;
         hasJustStarted = () -> loop.nowMs() < endMs && !isStartupGraceOver.getAsBoolean();
     }
 
@@ -72,6 +84,26 @@ public final class ReturningSubscribers {
         arePollsAwaited = () -> loop.nowMs() < endMs.get() && !grace.isEndedEarly();
     }
 
+    /** Such a subscriber has polled, and will poll again after this interval. */
+    public void onPoll(long intervalMs) {
+        pollIntervalMs = intervalMs;
+        pollersKnownUntilMs = loop.nowMs() + POLL_MEMORY_MS;
+    }
+
+    /** Such subscribers may have lost their subscriptions, here or at another member. They notice nothing until they poll. */
+    public void onPollersLost() {
+        long nowMs = loop.nowMs();
+        if (nowMs < pollersKnownUntilMs) {
+            pollsDueUntilMs = nowMs + pollIntervalMs + POLL_DELAY_MS;
+        }
+    }
+
+    /** Whether a client that polls now may have been without a subscription since its last poll. */
+    public boolean mayPollersHaveMissedPushes() {
+        return areExpected()
+                || ((hadEarlierRun || isMember) && loop.nowMs() < startMs + pollIntervalMs + POLL_DELAY_MS);
+    }
+
     void onStopping() {
         isStopping = true;
     }
@@ -79,6 +111,7 @@ public final class ReturningSubscribers {
     /** Sets the source of the event that makes subscribers change members now. It returns an empty string if there is none. */
     public void watchCluster(Supplier<String> cause) {
         inCluster = cause;
+        isMember = true;
     }
 
     public boolean areExpected() {
@@ -119,6 +152,9 @@ public final class ReturningSubscribers {
         }
         if (arePollsAwaited.getAsBoolean()) {
             return "a server has just restarted, and Nacos 1.x clients can take a minute to poll it again";
+        }
+        if (loop.nowMs() < pollsDueUntilMs) {
+            return "Nacos 1.x clients get no pushes after a lost member or a change of permissions until they poll again";
         }
         return hadEarlierRun && hasJustStarted.getAsBoolean() ? "a server has just restarted" : "";
     }

@@ -21,11 +21,14 @@ final class MemberDepartures {
     private final Supplier<List<MemberView>> members;
     private final EventLoop loop;
 
-    /** Called when a run has ended, also if its member was removed. */
+    /** Called once when a run has ended, also if its member was removed. */
     private final Runnable onDeparture;
 
     /** When each recent run was last connected. A member can restart before its subscribers have reconnected. */
     private final Map<Run, Long> connectedMs = new ConcurrentHashMap<>();
+
+    /** Confined to the loop. */
+    private long recordedMs = Long.MIN_VALUE;
 
     private record Run(String member, long epoch) {}
 
@@ -68,9 +71,10 @@ final class MemberDepartures {
                 connectedMs.put(new Run(member.name(), member.info().epoch()), nowMs);
             }
         }
-        if (connectedMs.values().stream().anyMatch(lastMs -> lastMs < nowMs)) {
+        if (recordedMs < nowMs && connectedMs.containsValue(recordedMs)) {
             onDeparture.run();
         }
+        recordedMs = nowMs;
         connectedMs.values().removeIf(lastMs -> nowMs - lastMs > RECONNECT_MS);
     }
 }

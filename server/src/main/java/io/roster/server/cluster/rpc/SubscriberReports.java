@@ -73,7 +73,10 @@ public final class SubscriberReports implements OtherSubscribers {
         this.propagation = propagation;
         this.loop = loop;
         membership.questions().answerWith(this::behindHere);
-        var departures = new MemberDepartures(() -> membership.view().members(), loop, propagation::expectPolls);
+        var departures = new MemberDepartures(() -> membership.view().members(), loop, () -> {
+            propagation.expectPolls();
+            propagation.returning().onPollersLost();
+        });
         propagation.returning().watchCluster(departures::describe);
     }
 

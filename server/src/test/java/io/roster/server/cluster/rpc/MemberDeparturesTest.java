@@ -54,14 +54,17 @@ class MemberDeparturesTest {
     }
 
     @Test
-    void aRemovedMemberIsReportedAlthoughItIsNoLongerListed() {
+    void aRemovedMemberIsReportedOnceAlthoughItIsNoLongerListed() {
         see(MemberView.State.CONNECTED, MemberInfo.Phase.SERVING, 0, 1);
         loops.advance(10_000);
         assertThat(departed).hasValue(0);
 
         members = List.of();
         loops.advance(500);
-        assertThat(departed).hasPositiveValue();
+        assertThat(departed).hasValue(1);
+
+        loops.advance(10_000);
+        assertThat(departed).hasValue(1);
     }
 
     private void see(MemberView.State state, MemberInfo.Phase phase, long stateMs, long epoch) {

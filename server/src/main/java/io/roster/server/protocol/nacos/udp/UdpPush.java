@@ -15,6 +15,9 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.push.Fanout;
+import io.roster.server.push.Fanouts;
+import io.roster.server.push.Outbox;
+import io.roster.server.push.ReturningSubscribers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -59,6 +62,7 @@ public final class UdpPush implements AutoCloseable {
     private static final long DATAGRAM_BYTES = 10_000;
 
     private final Fanout fanout;
+    private final ReturningSubscribers returning;
     private final EventLoop loop;
     private final InetSocketAddress source;
     private final int maxSubscriptions;
@@ -89,14 +93,15 @@ public final class UdpPush implements AutoCloseable {
      * @param memory the limits for their memory, with the same effect
      */
     public UdpPush(
-            Fanout fanout,
+            Fanouts fanouts,
             Limits limits,
             Switches switches,
             InetSocketAddress source,
             int maxSubscriptions,
             Budget memory) {
         this.memory = memory;
-        this.fanout = fanout;
+        this.fanout = fanouts.all().get(0);
+        this.returning = fanouts.returning();
         this.loop = fanout.loop();
         this.limits = limits;
         this.switches = switches;
@@ -106,6 +111,9 @@ public final class UdpPush implements AutoCloseable {
 
     /**
      * Pushes each list that is newer than {@code have}. The subscription ends when the client stops polling.
+     *
+     * <p>If a client has got a push since its last poll, it discards the response to this one ({@code refreshOnly} in
+     * {@code HostReactor}, Nacos 1.4). So one that may have lost its subscription meanwhile also gets this list as a push.
      *
      * @param info the description of the client for operators
      */
@@ -117,6 +125,7 @@ public final class UdpPush implements AutoCloseable {
     }
 
     private void subscribe(Target target, Client client, String principal, long have) {
+        returning.onPoll(switches.cacheMs());
         UdpSubscription present = subscriptions.get(target);
         if (present != null) {
             present.renew(loop.nowMs(), have);
@@ -148,7 +157,7 @@ public final class UdpPush implements AutoCloseable {
                 fanout.open(client, encoder, subscription),
                 target.service(),
                 View.of(target.view().clusters(), false),
-                have);
+                returning.mayPollersHaveMissedPushes() ? Outbox.HAVE_NOTHING : have);
         subscriptions.put(target, subscription);
         if (ticks == null) {
             ticks = loop.every(TICK_MS, this::tick);
@@ -161,6 +170,9 @@ public final class UdpPush implements AutoCloseable {
      */
     public void endAll() {
         loop.execute(() -> {
+            if (!subscriptions.isEmpty()) {
+                returning.onPollersLost();
+            }
             subscriptions.values().forEach(UdpSubscription::end);
             subscriptions.clear();
         });

@@ -37,6 +37,9 @@ final class UdpSubscription implements OutboundStream {
     /** The client has this datagram or a later list. */
     private long receivedId;
 
+    /** The client then discards the response to its next poll. */
+    private boolean hasGotPushSincePoll;
+
     UdpSubscription(UdpPush push, InetSocketAddress address, long nowMs, Budget.Reservation memory) {
         this.memory = memory;
         this.push = push;
@@ -60,9 +63,10 @@ final class UdpSubscription implements OutboundStream {
      */
     void renew(long nowMs, long have) {
         renewedAtMs = nowMs;
-        if (have >= sentRevision) {
+        if (have >= sentRevision && !hasGotPushSincePoll) {
             onReceived();
         }
+        hasGotPushSincePoll = false;
     }
 
     boolean isExpired(long nowMs, long lifetimeMs) {
@@ -113,6 +117,7 @@ final class UdpSubscription implements OutboundStream {
     }
 
     void acknowledged() {
+        hasGotPushSincePoll = true;
         onReceived();
         pending = null;
     }

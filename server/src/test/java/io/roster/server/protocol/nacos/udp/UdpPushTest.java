@@ -21,6 +21,8 @@ import io.roster.server.loop.ManualEventLoop;
 import io.roster.server.loop.ManualLoops;
 import io.roster.server.outcome.Ack;
 import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.push.Propagation;
+import io.roster.server.push.ReturningSubscribers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -32,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,12 +54,14 @@ class UdpPushTest {
     private final Switches switches = new Switches(node.node().healthChecks(), 5_000);
     private final Budget memory = new Budget("bytes", 100_000, 1, "subscribe less");
     private final UdpPush push = new UdpPush(
-            node.fanouts().all().get(0),
+            node.fanouts(),
             Limits.DEFAULT,
             switches,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             2,
             memory);
+    private final ReturningSubscribers returning = node.fanouts().returning();
+    private final Propagation propagation = new Propagation(registry, node.fanouts());
     private DatagramSocket reader;
 
     @BeforeEach
@@ -112,6 +117,14 @@ class UdpPushTest {
         String ack = "{\"type\":\"push-ack\",\"lastRefTime\":" + frame(packet).get("lastRefTime") + ",\"data\":\"\"}";
         byte[] bytes = ack.getBytes(StandardCharsets.UTF_8);
         reader.send(new DatagramPacket(bytes, bytes.length, packet.getSocketAddress()));
+    }
+
+    private boolean isConfirmed() {
+        CompletableFuture<Boolean> confirmed = propagation.awaitConfirmations(SERVICE, 1);
+        loop.runUntilIdle();
+        loops.advance(100);
+        assertThat(confirmed).isDone();
+        return confirmed.join();
     }
 
     private void assertNothingReceived() throws IOException {
@@ -207,9 +220,68 @@ class UdpPushTest {
         publish(1);
         assertNothingReceived();
 
+        assertThat(isConfirmed()).isFalse();
+
         subscribe();
+        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.1");
         publish(2);
         assertThat(frame(receive()).get("data").asText()).contains("10.0.0.2");
+    }
+
+    @Test
+    void aClientThatMayComeFromALostMemberIsAwaitedForItsPollAndMustAcknowledgeAPush() throws IOException {
+        publish(1);
+        subscribe();
+        loops.advance(60_000);
+        assertNothingReceived();
+        assertThat(isConfirmed()).isTrue();
+
+        returning.onPollersLost();
+        loops.advance(10_000);
+        assertThat(isConfirmed()).isFalse();
+
+        subscribe();
+        DatagramPacket list = receive();
+        loops.advance(2_000);
+        assertThat(isConfirmed()).isFalse();
+
+        acknowledge(list);
+        loops.advance(500);
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void withoutSuchClientsALostMemberDelaysNothing() {
+        returning.onPollersLost();
+
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void aRestartedServerPushesTheListToClientsThatReturn() throws IOException {
+        returning.onStart(() -> true);
+        returning.onEarlierRun();
+        publish(1);
+        loops.advance(10_000);
+
+        subscribe();
+
+        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.1");
+    }
+
+    @Test
+    void thePollAfterAPushDoesNotConfirmALostDatagram() throws IOException {
+        subscribe();
+        publish(1);
+        acknowledge(receive());
+        loops.advance(500);
+        publish(2);
+
+        subscribe();
+        assertThat(isConfirmed()).isFalse();
+
+        subscribe();
+        assertThat(isConfirmed()).isTrue();
     }
 
     @Test
