@@ -38,6 +38,7 @@ class DocumentationTest {
 
     /** Names of files, headers and programs that look like those of threads. */
     private static final Set<String> NO_THREADS = Set.of(
+            "roster-java",
             "roster-sealed",
             "roster-removed",
             "roster-cli",
