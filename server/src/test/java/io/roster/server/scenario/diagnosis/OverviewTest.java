@@ -16,7 +16,6 @@ import io.roster.server.fixture.client.Program;
 import io.roster.server.fixture.client.ReportingWatch;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
-import io.roster.server.loop.Threads;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
@@ -24,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,11 +110,9 @@ class OverviewTest extends Sites {
                 .token(outsider, "outsider", "operate test")
                 .in(folder.resolve("users.json"));
         List<Integer> ports = List.of(Ports.free(), Ports.free());
-        Map<Setting, Object> settings = Map.of(Setting.USERS, users);
-        var starting =
-                CompletableFuture.supplyAsync(() -> member(ports.get(1), ports, settings), Threads.oneEach("start"));
-        Site asked = opened(member(ports.get(0), ports, settings)).as(operator);
-        Site other = opened(starting.join()).as(operator);
+        List<Site> members = cluster(ports, Map.of(Setting.USERS, users));
+        Site asked = members.get(0).as(operator);
+        Site other = members.get(1).as(operator);
         Site.eventually(() -> other.publish("db", "bad"));
         asked.awaitContent("db", "bad");
         reject(asked, 1);

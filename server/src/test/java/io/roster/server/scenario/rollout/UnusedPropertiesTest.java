@@ -100,12 +100,9 @@ class UnusedPropertiesTest extends Sites {
                 .token(operator, "operator", "operate *")
                 .token(outsider, "outsider", "operate public", "write test")
                 .in(folder.resolve("users.json"));
-        List<Integer> ports = List.of(Ports.free(), Ports.free());
-        Map<Setting, Object> settings = Map.of(Setting.USERS, users);
-        var starting =
-                CompletableFuture.supplyAsync(() -> member(ports.get(1), ports, settings), Threads.oneEach("start"));
-        Site asked = opened(member(ports.get(0), ports, settings)).as(operator);
-        Site other = opened(starting.join()).as(operator);
+        List<Site> members = cluster(List.of(Ports.free(), Ports.free()), Map.of(Setting.USERS, users));
+        Site asked = members.get(0).as(operator);
+        Site other = members.get(1).as(operator);
         eventually(() -> other.inherit("test", "public"));
         ReportingWatch watch = watch(other, "test/a");
         RolloutRequests.rollOut(other, "new");
