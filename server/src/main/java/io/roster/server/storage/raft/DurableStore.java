@@ -145,7 +145,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 commands,
                 waiting,
                 disk);
-        this.budget = new HistoryBudget(configHistory.budget(), applier::state, commands::clusterVersion);
+        this.budget = new HistoryBudget(configHistory.budget(), applier::state);
         this.reserve =
                 new DiskReserve(disk, applier, commands, budget, () -> write(new ConfigCommand.Batch(List.of()), 0));
         this.log = new LocalLog(disk.directory(), isOnDisk, opener, commands, applier, waiting);

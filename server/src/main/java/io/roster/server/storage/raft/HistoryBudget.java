@@ -2,15 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import io.roster.proto.storage.v1.StoredConfigCommand;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.config.HistoryLosses;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.OldVersions;
 import io.roster.server.outcome.Problem;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.text.Loggers;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +27,8 @@ final class HistoryBudget {
     private static final int SHOWN_SECONDS = 3_600;
     private static final int LOG_EVERY_SECONDS = 60;
 
-    private static final int BY_NAMESPACE_VERSION = FormatVersions.KNOWN.of(
-            StoredConfigCommand.getDescriptor().findFieldByNumber(StoredConfigCommand.BY_NAMESPACE_FIELD_NUMBER));
-
     private final @Nullable HistorySize configured;
     private final Supplier<DurableState> state;
-    private final IntSupplier clusterVersion;
 
     /** What the smallest disk has for configurations. */
     private volatile DiskCapacity disk = DiskCapacity.UNKNOWN;
@@ -53,10 +46,9 @@ final class HistoryBudget {
     private long secondsUntilLog;
     private boolean hasWarned;
 
-    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state, IntSupplier clusterVersion) {
+    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state) {
         this.configured = configured;
         this.state = state;
-        this.clusterVersion = clusterVersion;
     }
 
     void onDiskMeasured(DiskCapacity forConfigs) {
@@ -65,15 +57,12 @@ final class HistoryBudget {
 
     /** What a command of this server can drop. */
     HistorySize droppable() {
-        return versions().droppable(isByNamespace());
+        return versions().droppable(true);
     }
 
     /** What it cannot. */
     HistorySize kept() {
-        OldVersions versions = versions();
-        return isByNamespace()
-                ? versions.protectedSize()
-                : versions.protectedSize().plus(1, versions.deletedSize());
+        return versions().protectedSize();
     }
 
     /** Runs a task with a budget that frees these bytes, or all that it can. */
@@ -97,16 +86,12 @@ final class HistoryBudget {
                 && !droppable().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
             return limits;
         }
-        return limits.withBudget(budget).byNamespace(isByNamespace());
+        return limits.withBudget(budget).byNamespace(true);
     }
 
     /** Whether any command about configurations would drop versions now. */
     boolean isExceeded() {
         return droppable().exceeds(of(disk.recent()));
-    }
-
-    private boolean isByNamespace() {
-        return clusterVersion.getAsInt() >= BY_NAMESPACE_VERSION;
     }
 
     private OldVersions versions() {

@@ -17,7 +17,6 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.outcome.Problem;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
@@ -50,7 +49,6 @@ class HistoryBudgetTest {
 
     private volatile long diskSize = 1L << 40;
     private volatile List<Long> otherDisks = List.of();
-    private volatile int clusterVersion = FormatVersions.KNOWN.newest();
     private @Nullable DurableStore opened;
     private volatile @Nullable CommandLog log;
 
@@ -181,24 +179,6 @@ class HistoryBudgetTest {
         assertThat(problemsAfter(1).toString())
                 .containsPattern("namespace test: \\d+ deleted")
                 .doesNotContain("prod");
-    }
-
-    @Test
-    void aClusterThatDeletionsHaveBlockedRecoversWhenItsLastMemberIsUpgraded() throws IOException {
-        clusterVersion = FormatVersions.OLDEST_MEMBER;
-        otherDisks = List.of(32L * MIB, 32L * MIB);
-        open(MIB, (directory, applier) -> new MemberLog(applier));
-        assertThatThrownBy(() -> IntStream.range(0, 20).forEach(i -> {
-                    publish("test/build-" + i, MIB);
-                    delete("test/build-" + i);
-                }))
-                .hasMessageContaining("other members are full");
-        assertThat(versions("test/build-0")).isEqualTo(2);
-
-        clusterVersion = FormatVersions.KNOWN.newest();
-        publish("prod/orders", MIB);
-
-        assertThat(store().configs().find(key("test/build-0"))).isNull();
     }
 
     @Test
@@ -362,11 +342,6 @@ class HistoryBudgetTest {
             return otherDisks.stream()
                     .map(bytes -> new DiskCapacity(bytes, bytes))
                     .toList();
-        }
-
-        @Override
-        public int clusterVersion() {
-            return clusterVersion;
         }
 
         @Override
