@@ -30,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +87,7 @@ record ServerBase(
         node.startupGrace().awaitRetries(streams::expectsRetries);
         DurableStore durable = config.isDurable() ? newStore(config, node, peers, workers) : null;
         AccountStore accounts = durable == null ? AccountStore.NONE : durable;
-        AccessControl access = resources.add(openAccess(config, accounts, tls != null, files, workers));
+        AccessControl access = resources.add(openAccess(config, accounts, tls != null, files, workers, timed.get(0)));
         if (config.isOn(Setting.NACOS_TOKENS) && !access.authenticator().acceptTokensOfNacos()) {
             throw new ConfigException(Setting.NACOS_TOKENS.key()
                     + ": the token-key is a public example, with which anyone can log in. Replace it"
@@ -176,7 +175,12 @@ record ServerBase(
     }
 
     private static AccessControl openAccess(
-            ServerConfig config, AccountStore accounts, boolean hasTls, FileWatcher files, Workers workers)
+            ServerConfig config,
+            AccountStore accounts,
+            boolean hasTls,
+            FileWatcher files,
+            Workers workers,
+            EventLoop clock)
             throws IOException {
         Path users = config.users();
         if (users == null) {
@@ -198,7 +202,8 @@ record ServerBase(
                 config.millis(Setting.TOKEN_LIFETIME),
                 files,
                 workers,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                clock::nowMs,
+                clock::wallClockMs);
     }
 
     /** An identifier of this run of the server: its start time and a random part. */

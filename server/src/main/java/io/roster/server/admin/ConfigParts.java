@@ -132,7 +132,7 @@ public final class ConfigParts {
         // Publishing.
         KeysOfMembers keysOfMembers = new KeysOfMembers(others, delivery::keys);
         secretChecks = new SecretChecks(store, contentReads, delivery, keysOfMembers, workers);
-        publisher = new ConfigPublisher(store, secretChecks, access, members);
+        publisher = new ConfigPublisher(store, secretChecks, access, registry.clock());
         ConfigChecks checks = new ConfigChecks(store, namespaces, workers);
         syntaxLog = new SyntaxLog(workers);
         transfers =

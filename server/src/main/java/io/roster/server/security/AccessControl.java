@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security;
 
+import com.google.common.base.Ticker;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
@@ -56,7 +57,7 @@ public final class AccessControl implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
-    private final AuditLog audit = new AuditLog();
+    private final AuditLog audit;
     private final RejectedClients rejected = new RejectedClients(() -> System.nanoTime() / 1_000_000);
     private final KnownUsers users;
     private final Authenticator authenticator;
@@ -71,6 +72,7 @@ public final class AccessControl implements AutoCloseable {
     private final @Nullable AccountEditor editor;
 
     private AccessControl() {
+        this.audit = new AuditLog();
         this.users = new KnownUsers(AccountStore.NONE);
         this.logins = null;
         this.signOn = null;
@@ -89,6 +91,7 @@ public final class AccessControl implements AutoCloseable {
             Workers workers,
             LongSupplier nowMs,
             LongSupplier wallMs) {
+        this.audit = new AuditLog(Ticker.systemTicker(), wallMs);
         this.users = new KnownUsers(accounts);
         UsersFile content = new UsersFile(path);
         this.logins = new LoginService(users::directory, tokens, audit, nowMs);

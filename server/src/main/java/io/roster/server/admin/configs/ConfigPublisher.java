@@ -3,7 +3,6 @@
 package io.roster.server.admin.configs;
 
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
-import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigEntry;
@@ -13,6 +12,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.NewNames;
 import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.loop.ServerClock;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
@@ -39,19 +39,19 @@ public final class ConfigPublisher {
     private final ConfigStore store;
     private final SecretChecks secretChecks;
     private final AccessControl access;
-    private final Members members;
+    private final ServerClock clock;
     private final LongAdder changes = new LongAdder();
 
-    public ConfigPublisher(ConfigStore store, SecretChecks secretChecks, AccessControl access, Members members) {
+    public ConfigPublisher(ConfigStore store, SecretChecks secretChecks, AccessControl access, ServerClock clock) {
         this.store = store;
         this.secretChecks = secretChecks;
         this.access = access;
-        this.members = members;
+        this.clock = clock;
     }
 
     /** Describes a change that a caller makes now. Its time decides which versions of all configurations are too old. */
     public ConfigChange change(Caller caller, String message) {
-        return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, members.wallClockMs());
+        return new ConfigChange(caller.authenticatedName(), Text.host(caller.from()), message, clock.wallClockMs());
     }
 
     /** The same for a request that names its author, as in Nacos. The name counts only if authentication is off. */

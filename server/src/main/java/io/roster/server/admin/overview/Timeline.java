@@ -43,7 +43,6 @@ public final class Timeline {
 
     private final AccessControl access;
     private final Registry registry;
-    private final Members members;
     private final ConfigStore store;
     private final ServiceListeners listeners;
     private final NativeDecoder decoder;
@@ -65,7 +64,6 @@ public final class Timeline {
             Lane lane) {
         this.access = access;
         this.registry = registry;
-        this.members = members;
         this.store = store;
         this.listeners = listeners;
         this.decoder = decoder;
@@ -236,6 +234,6 @@ public final class Timeline {
     }
 
     private long sinceMs() {
-        return members.wallClockMs() - PERIOD_MS;
+        return registry.clock().wallClockMs() - PERIOD_MS;
     }
 }

@@ -282,7 +282,7 @@ public final class RolloutChecks implements AutoCloseable {
             secretChecks.checkReadable(key, rollout.version());
         }
         // The history shows the time of day.
-        Outcome dated = outcome == null ? null : outcome.at(members.wallClockMs());
+        Outcome dated = outcome == null ? null : outcome.at(registry.clock().wallClockMs());
         store.execute(new ConfigCommand.UpdateRollout(key, rollout, verdict.progress(), dated))
                 .join();
         if (outcome != null) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ public final class AuditLog {
 
     private static final int RECENT_OPERATIONS = 500;
 
-    private final AuditStore store = new AuditStore(System::currentTimeMillis);
+    private final AuditStore store;
 
     /** Guarded by itself. */
     private final Queue<AuditEvent> operations = EvictingQueue.create(RECENT_OPERATIONS);
@@ -52,10 +53,12 @@ public final class AuditLog {
     private final Cache<Caller, AuditRequest> requests;
 
     public AuditLog() {
-        this(Ticker.systemTicker());
+        this(Ticker.systemTicker(), System::currentTimeMillis);
     }
 
-    public AuditLog(Ticker clock) {
+    /** @param wallMs gives the events their time of day */
+    public AuditLog(Ticker clock, LongSupplier wallMs) {
+        this.store = new AuditStore(wallMs);
         this.requests = CacheBuilder.newBuilder()
                 .weakKeys()
                 .maximumSize(MAX_REQUESTS)

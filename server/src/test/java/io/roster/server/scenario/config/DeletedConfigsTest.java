@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.ListConfigsRequest;
 import io.roster.proto.v1.ListDeletedConfigsResponse;
-import io.roster.server.config.ConfigChange;
-import io.roster.server.config.ConfigCommand;
-import io.roster.server.config.ConfigKey;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
@@ -68,15 +65,10 @@ class DeletedConfigsTest extends Sites {
         Site site = opened(new Site(folder, Map.of(), clocks::of));
         List.of("clock", "wanted", "forgotten").forEach(name -> site.publish(name, "old"));
         clocks.skip(Duration.ofDays(100));
-        for (String name : List.of("wanted", "forgotten")) {
-            site.parts()
-                    .configs()
-                    .store
-                    .execute(new ConfigCommand.Remove(key(name), "", ConfigCommand.Condition.NONE, onDay(100)))
-                    .join();
-        }
+        List.of("wanted", "forgotten").forEach(site::delete);
         clocks.skip(Duration.ofDays(29));
-        changeAnother(site, 129);
+        // The history expires with the next change of any configuration.
+        site.publish("clock", "day 129");
         site.close();
 
         Site restarted = opened(new Site(folder, Map.of(), clocks::of));
@@ -84,26 +76,7 @@ class DeletedConfigsTest extends Sites {
         assertThat(restarted.content("wanted")).isEqualTo("old");
 
         clocks.skip(Duration.ofDays(2));
-        changeAnother(restarted, 131);
+        restarted.publish("clock", "day 131");
         assertThat(restarted.history("forgotten").getVersionsList()).isEmpty();
-    }
-
-    /** The history expires by the time of the latest change. */
-    private static void changeAnother(Site site, int day) {
-        long revision = site.history("clock").getVersions(0).getRevision();
-        site.parts()
-                .configs()
-                .store
-                .execute(new ConfigCommand.Rollback(key("clock"), revision, ConfigCommand.Condition.NONE, onDay(day)))
-                .join();
-    }
-
-    private static ConfigKey key(String name) {
-        return new ConfigKey("public", "DEFAULT_GROUP", name);
-    }
-
-    private static ConfigChange onDay(int day) {
-        return new ConfigChange(
-                "", "", "", System.currentTimeMillis() + Duration.ofDays(day).toMillis());
     }
 }

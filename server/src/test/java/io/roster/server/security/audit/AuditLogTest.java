@@ -21,12 +21,14 @@ class AuditLogTest {
     private static final int MAX_BYTES = 128 << 10;
 
     private final AtomicLong nanos = new AtomicLong();
-    private final AuditLog audit = new AuditLog(new Ticker() {
-        @Override
-        public long read() {
-            return nanos.get();
-        }
-    });
+    private final AuditLog audit = new AuditLog(
+            new Ticker() {
+                @Override
+                public long read() {
+                    return nanos.get();
+                }
+            },
+            System::currentTimeMillis);
 
     private static Caller request() {
         return new Caller(Principal.UNRESTRICTED, "127.0.0.1:1");
