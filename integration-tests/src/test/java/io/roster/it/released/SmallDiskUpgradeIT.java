@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The history of the previous release on a disk of 256 MiB. */
+/** The history of an earlier release on a disk of 256 MiB. */
 @Tag("upgrade")
 class SmallDiskUpgradeIT {
 
@@ -37,9 +37,9 @@ class SmallDiskUpgradeIT {
         DiskImage.assumePossible(scratch);
     }
 
-    private RosterProcess startPrevious() {
+    private RosterProcess startReleased(String release) {
         Path jar = ProgramHome.PROGRAMS
-                .resolve("released-servers/" + ServerProgram.PREVIOUS_RELEASE + ".jar")
+                .resolve("released-servers/" + release + ".jar")
                 .toAbsolutePath();
         TestTools.assumeFile(jar);
         Map<String, String> environment = new HashMap<>(DiskImage.ENVIRONMENT);
@@ -75,7 +75,7 @@ class SmallDiskUpgradeIT {
     @Test
     void aServerThatDeletedConfigurationsHaveBlockedRecoversAndKeepsTheOtherHistories() throws Exception {
         long first;
-        try (RosterProcess previous = startPrevious()) {
+        try (RosterProcess previous = startReleased("0.7")) {
             first = publishFirst("orders");
             IntStream.range(0, 9).forEach(i -> publish("prod", "orders", "v" + i, 20_000));
             assertThatThrownBy(() -> publishAndDelete(0, 200)).hasMessageContaining("is full");
@@ -96,7 +96,7 @@ class SmallDiskUpgradeIT {
     @Test
     void theBackupOfTheUpgradeCostsNoHistory() throws Exception {
         long first;
-        try (RosterProcess previous = startPrevious()) {
+        try (RosterProcess previous = startReleased(ServerProgram.PREVIOUS_RELEASE)) {
             first = publishFirst("orders");
             IntStream.range(0, 76).forEach(i -> publish("prod", "orders", "v" + i, 500_000));
             previous.stop();

@@ -445,14 +445,6 @@ public final class ConfigState {
         return size() >= maxSize / 2;
     }
 
-    /** Whether a command may drop a deleted version from the history. Any command may cause the hourly expiry. */
-    public boolean mayDropDeleted(ConfigCommand command) {
-        return size() > count()
-                || command instanceof ConfigCommand.Remove
-                || (command instanceof ConfigCommand.Batch batch
-                        && batch.commands().stream().anyMatch(this::mayDropDeleted));
-    }
-
     /** How many configurations exist. */
     public int count() {
         return count.get();

@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * How many versions of one configuration are kept, and for how long. The one in force is always kept. Each command has its own
  * limits, so that all servers of a cluster keep the same versions.
  *
- * @param keepsDeleted whether a deleted version ages from its deletion. Released servers count from its publication,
- *     so they drop an old content at the moment when it is deleted.
  * @param budget for the {@link OldVersions} of all configurations together; null if there is none
  * @param isByNamespace whether the budget includes deleted configurations, and the largest namespace loses first.
  *     Release 0.7 knows only the other rule, by which the largest history loses first.
@@ -22,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record HistoryLimits(
         int versions,
         long ageMs,
-        boolean keepsDeleted,
+        HistoryRule rule,
         @Nullable HistorySize budget,
         boolean isByNamespace) {
 
@@ -32,19 +28,24 @@ public record HistoryLimits(
     private static final long FOREVER_MS = Long.MAX_VALUE / 2;
 
     public HistoryLimits(int versions, long ageMs) {
-        this(versions, ageMs, false, null, false);
+        this(versions, ageMs, HistoryRule.FROM_PUBLICATION, null, false);
     }
 
-    public HistoryLimits keepingDeleted() {
-        return new HistoryLimits(versions, ageMs, true, budget, isByNamespace);
+    public HistoryLimits with(HistoryRule next) {
+        return new HistoryLimits(versions, ageMs, next, budget, isByNamespace);
+    }
+
+    /** The limits with which no version is too old. */
+    public HistoryLimits withoutAge() {
+        return new HistoryLimits(versions, FOREVER_MS, rule, budget, isByNamespace);
     }
 
     public HistoryLimits withBudget(@Nullable HistorySize next) {
-        return new HistoryLimits(versions, ageMs, keepsDeleted, next, isByNamespace);
+        return new HistoryLimits(versions, ageMs, rule, next, isByNamespace);
     }
 
     public HistoryLimits byNamespace(boolean isOn) {
-        return new HistoryLimits(versions, ageMs, keepsDeleted, budget, isOn);
+        return new HistoryLimits(versions, ageMs, rule, budget, isOn);
     }
 
     /**
@@ -53,7 +54,7 @@ public record HistoryLimits(
      */
     public HistoryLimits droppingOnlyBefore(long oldMs, ConfigCommand command) {
         long neededMs = timestamps(command).max().orElse(FOREVER_MS) - oldMs;
-        return new HistoryLimits(versions, Math.max(ageMs, neededMs), keepsDeleted, budget, isByNamespace);
+        return new HistoryLimits(versions, Math.max(ageMs, neededMs), rule, budget, isByNamespace);
     }
 
     private static LongStream timestamps(ConfigCommand command) {
@@ -64,21 +65,8 @@ public record HistoryLimits(
         return change == null ? LongStream.empty() : LongStream.of(change.atMs());
     }
 
-    /** The versions that are not too many or too old, and those in force. An owned entry remembers its removal. */
+    /** The versions that these limits keep. */
     List<ConfigVersion> kept(ConfigEntry entry, long nowMs) {
-        List<ConfigVersion> kept = new ArrayList<>(entry.history().size());
-        ConfigVersion deletion = keepsDeleted ? entry.deletion() : null;
-        Set<Long> undoable = deletion != null && deletion.change().atMs() >= nowMs - ageMs
-                ? Set.of(deletion.revision(), entry.deletedRevision())
-                : Set.of();
-        for (ConfigVersion version : entry.history()) {
-            if ((kept.size() < versions && version.change().atMs() >= nowMs - ageMs)
-                    || (kept.isEmpty() && entry.ownership() != null)
-                    || entry.isInForce(version.revision())
-                    || undoable.contains(version.revision())) {
-                kept.add(version);
-            }
-        }
-        return List.copyOf(kept);
+        return rule.kept(entry, versions, nowMs - ageMs);
     }
 }

@@ -163,7 +163,10 @@ public enum Setting {
             ValueType.number("COUNT", 1, 10_000),
             "How many versions of each configuration are kept. The current version is always kept."),
     CONFIG_HISTORY_DAYS(
-            Group.SERVER, "30", ValueType.days(1, 3_650), "How many days earlier versions of configurations are kept."),
+            Group.SERVER,
+            "30",
+            ValueType.days(1, 3_650),
+            "How many days a version of a configuration is kept after it was replaced or deleted."),
     CONFIG_HISTORY_BYTES(
             Group.SERVER,
             "0",

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamespaceRankingTest {
 
     private static final HistoryLimits UNLIMITED =
-            HistoryLimits.DEFAULT.keepingDeleted().byNamespace(true);
+            HistoryLimits.DEFAULT.with(HistoryRule.FROM_PUBLICATION_OR_DELETION).byNamespace(true);
     private static final long ANY = Long.MAX_VALUE;
 
     @AutoClose
@@ -143,7 +143,7 @@ class NamespaceRankingTest {
                     ? new HistorySize(random.nextInt(3_000), random.nextInt(5_000))
                     : new HistorySize(6_000 + random.nextInt(9_000), 9_000 + random.nextInt(30_000));
             HistoryLimits limits = new HistoryLimits(100, isTight ? 5_000_000 : Long.MAX_VALUE / 2)
-                    .keepingDeleted()
+                    .with(HistoryRule.FROM_PUBLICATION_OR_DELETION)
                     .withBudget(budget)
                     .byNamespace(i <= 1_400 || random.nextInt(9) > 0);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What no history budget drops, and the rule by which the commands of release 0.7 drop the rest. */
 class OldVersionsTest {
 
-    private static final HistoryLimits UNLIMITED = HistoryLimits.DEFAULT.keepingDeleted();
+    private static final HistoryLimits UNLIMITED = HistoryLimits.DEFAULT.with(HistoryRule.FROM_PUBLICATION_OR_DELETION);
     private static final ConfigChange CHANGE = new ConfigChange("ann", "", "", 1);
 
     private ConfigState configs;

@@ -257,7 +257,7 @@ public final class ConfigSync extends SyncItem {
                     key,
                     gray,
                     unchanged,
-                    change(new ConfigChange("", "", "", 0)),
+                    change(new ConfigChange("", "", "", 0), 0),
                     gray.isEmpty() && entry != null && !entry.grays().isEmpty()));
             return;
         }
@@ -274,27 +274,29 @@ public final class ConfigSync extends SyncItem {
                 commands.add(publication(
                         key,
                         "",
-                        new Version(version.content(), there.attributes(), null, change(version.change())),
+                        new Version(version.content(), there.attributes(), null, change(version.change(), 0)),
                         commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
             }
         }
+        // The version that it replaces ages from this time, and was in force at least until the migration began.
+        long earliestMs = present == null ? 0 : synchronizer.plan().getSinceMs();
         // In one command, so that no client gets an earlier version.
         commands.add(publication(
                 key,
                 gray,
-                new Version(there.content(), there.attributes(), there.rule(), change(there.change())),
+                new Version(there.content(), there.attributes(), there.rule(), change(there.change(), earliestMs)),
                 commands.isEmpty() ? unchanged : ConfigCommand.Condition.NONE));
         localConfigs.copy(commands.size() == 1 ? commands.get(0) : new ConfigCommand.Batch(commands));
     }
 
-    /** Its time stays, unless the clock of the source is ahead. */
-    private ConfigChange change(ConfigChange original) {
+    /** Its time stays, unless it is too early or the clock of the source is ahead. */
+    private ConfigChange change(ConfigChange original, long earliestMs) {
         long nowMs = members.wallClockMs();
         return new ConfigChange(
                 Text.shown(original.author()),
                 Text.shown(original.address()),
                 "copied from " + synchronizer.origin(),
-                original.atMs() <= 0 ? nowMs : Math.min(nowMs, original.atMs()));
+                original.atMs() <= 0 ? nowMs : Math.min(nowMs, Math.max(earliestMs, original.atMs())));
     }
 
     /** Throws why this server would refuse a name. */

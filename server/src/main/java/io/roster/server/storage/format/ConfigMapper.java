@@ -30,6 +30,7 @@ import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistoryRule;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.Ownership;
 import java.util.List;
@@ -106,7 +107,8 @@ public final class ConfigMapper {
         }
         return stored.setMaxVersions(limits.versions())
                 .setMaxAgeMs(limits.ageMs())
-                .setKeepsDeleted(limits.keepsDeleted())
+                .setKeepsDeleted(limits.rule() == HistoryRule.FROM_PUBLICATION_OR_DELETION)
+                .setAgesFromEnd(limits.rule() == HistoryRule.FROM_END)
                 .setByNamespace(limits.isByNamespace())
                 .build();
     }
@@ -121,9 +123,16 @@ public final class ConfigMapper {
                 : new HistoryLimits(
                         stored.getMaxVersions(),
                         stored.getMaxAgeMs(),
-                        stored.getKeepsDeleted(),
+                        historyRule(stored),
                         budget,
                         stored.getByNamespace());
+    }
+
+    private static HistoryRule historyRule(StoredConfigCommand stored) {
+        if (stored.getAgesFromEnd()) {
+            return HistoryRule.FROM_END;
+        }
+        return stored.getKeepsDeleted() ? HistoryRule.FROM_PUBLICATION_OR_DELETION : HistoryRule.FROM_PUBLICATION;
     }
 
     private static StoredConfigCommand stored(ConfigCommand command) {

@@ -36,6 +36,7 @@ import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.fixture.TcpProxy;
 import io.roster.server.fixture.client.EurekaRequests;
+import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
 import io.roster.server.fixture.server.Sites;
@@ -51,6 +52,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -275,6 +277,26 @@ class MoveTest extends Sites {
             side.awaitContent("first", first);
             side.awaitContent("second", second);
         }
+    }
+
+    @Test
+    void aVersionThatTheSourcesOlderOneReplacesCanBeRolledBack() throws IOException {
+        // Both versions are published 100 days ago, and today's clocks are right.
+        ShiftedClocks clocks = new ShiftedClocks();
+        clocks.jump(Duration.ofDays(-100));
+        Site there = opened(new Site(folder.resolve("there"), Map.of(), clocks::of));
+        Site here = opened(new Site(folder.resolve("here"), Map.of(), clocks::of));
+        there.publish("pool", "theirs");
+        here.publish("pool", "ours");
+        clocks.skip(Duration.ofDays(100));
+
+        here.check(Api.ROSTER.at(there.port()));
+        here.start(StartMoveRequest.newBuilder().setConflicts(StartMoveRequest.Conflicts.CONFLICTS_THEIRS));
+        here.awaitContent("pool", "theirs");
+        clocks.skip(Duration.ofHours(2));
+        here.publish("other", "the first change of an hour lets the history expire");
+
+        assertThat(here.contents("pool")).containsExactly("ours", "theirs");
     }
 
     @Test

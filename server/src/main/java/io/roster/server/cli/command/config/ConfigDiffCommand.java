@@ -68,6 +68,9 @@ public final class ConfigDiffCommand extends SingleConfigCommand {
         if (revisions.isEmpty()) {
             throw notFound();
         }
+        if (first == 0 && revisions.size() == 1) {
+            invocation.warn("the history has no earlier version to compare with");
+        }
         Configuration older = get(server, first == 0 ? revisions.get(Math.min(1, revisions.size() - 1)) : first);
         Configuration newer = get(server, second == 0 ? revisions.get(0) : second);
         new ContentDiff(label(older), older.getContent(), label(newer), newer.getContent()).print(out);
