@@ -12,6 +12,7 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.security.tls.ServerTls;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.netty.HeaderTableLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
 import java.io.IOException;
@@ -79,7 +80,7 @@ public final class ClusterPort {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(bind)
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
-                .channelFactory(() -> loops.newListener(limit, new NewConnections()))
+                .channelFactory(() -> HeaderTableLimit.addToAccepted(loops.newListener(limit, new NewConnections())))
                 .directExecutor()
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)

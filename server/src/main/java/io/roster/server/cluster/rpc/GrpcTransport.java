@@ -108,7 +108,7 @@ public final class GrpcTransport implements MemberTransport {
                 // The JVM's HTTPS proxy is meant for outside services, such as an OIDC provider.
                 .proxyDetector(address -> null)
                 .eventLoopGroup(loops.group())
-                .channelType(loops.connectionType())
+                .channelFactory(loops::newGrpcConnection)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)

@@ -5,6 +5,7 @@ package io.roster.server.migration.source;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.server.core.model.CheckedNetworks;
@@ -148,6 +149,8 @@ public record SourceAddress(
     public ManagedChannel connect(HostAndPort server, int port) throws IOException {
         NettyChannelBuilder channel = HostResolver.channelTo(new InetSocketAddress(resolve(server), port))
                 .overrideAuthority(Text.address(server.getHost(), port))
+                // It differs in each call, so it would fill a header table of any size that the source announces.
+                .neverIndexMetadataKey(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER))
                 .maxInboundMessageSize(MAX_BYTES);
         return (isEncrypted() ? channel.useTransportSecurity() : channel.usePlaintext()).build();
     }

@@ -15,6 +15,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.HeaderTableLimit;
 import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
@@ -90,6 +91,7 @@ public final class GrpcEndpoint implements Http2Server {
         if (port.tls() != null) {
             listener.pipeline().addLast(new TlsConnections(TlsContexts.forGrpc(port.tls()), port.plainText(), loops));
         }
+        HeaderTableLimit.addToAccepted(listener);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(port.address())
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())

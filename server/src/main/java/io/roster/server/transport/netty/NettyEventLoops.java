@@ -131,9 +131,9 @@ public final class NettyEventLoops implements AutoCloseable {
         return epoll ? new EpollSocketChannel(family) : new NioSocketChannel();
     }
 
-    /** The kind of outgoing connections that fits the loops. */
-    public Class<? extends Channel> connectionType() {
-        return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+    /** A new outgoing connection for a gRPC channel that runs on these loops. */
+    public Channel newGrpcConnection() {
+        return HeaderTableLimit.addTo(epoll ? new EpollSocketChannel() : new NioSocketChannel());
     }
 
     /** Stops the loops after they have run the tasks that are already posted. */

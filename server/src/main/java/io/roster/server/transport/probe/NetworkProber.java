@@ -165,7 +165,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
     private NettyChannelBuilder newChannel(Probe probe, EventLoopGroup loop) {
         return HostResolver.channelTo(probe.address())
                 .eventLoopGroup(loop)
-                .channelType(loops.connectionType(), InetSocketAddress.class)
+                .channelFactory(loops::newGrpcConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.SO_LINGER, probe.linger());
     }
 
