@@ -104,6 +104,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return channel;
     }
 
+    /** Whether the request that is being answered has the method HEAD. */
+    boolean isHeadRequest() {
+        return exchange != null && exchange.method().equals("HEAD");
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
         all.add(this);

@@ -7,7 +7,6 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.PortConfig;
@@ -54,11 +53,12 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
             pipeline.addLast(TlsContexts.handler(tls, port.plainText(), connection));
         }
         // From the start, so that a connection which says nothing is closed like an idle one.
-        HttpServerCodec codec = new HttpServerCodec(decoding);
+        RequestDecoder decoder = new RequestDecoder(decoding);
         HttpConnection requests = new HttpConnection(connections, handler, connection);
+        ResponseEncoder encoder = new ResponseEncoder(requests);
         FirstBytes first = new FirstBytes((isHttp2, proceed) -> {
             if (isHttp2) {
-                pipeline.remove(codec).remove(requests);
+                pipeline.remove(decoder).remove(encoder).remove(requests);
                 connections.remove(requests);
                 size.useHttp2();
                 handOver(connection, proceed);
@@ -66,7 +66,7 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
                 proceed.run();
             }
         });
-        pipeline.addLast(first, codec, requests);
+        pipeline.addLast(first, decoder, encoder, requests);
     }
 
     private void handOver(Channel connection, Runnable proceed) {

@@ -101,6 +101,10 @@ final class RequestHandler {
         if (encoding != null && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encoding)) {
             throw HttpError.of(501, "Transfer-Encoding: " + encoding + " (expected: chunked)");
         }
+        int encodings = head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).size();
+        if (encodings > 1) {
+            throw HttpError.of(400, "Transfer-Encoding: " + encodings + " headers (expected: 1)");
+        }
         if (HttpUtil.getContentLength(head, 0L) > limits.bodyBytes()) {
             throw RequestBody.tooLong(limits.bodyBytes());
         }

@@ -9,12 +9,14 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the main port does with requests that follow each other, are incomplete, or are no HTTP/1.1. */
 class HttpConnectionTest {
@@ -29,6 +31,16 @@ class HttpConnectionTest {
             Content-Length: 34
 
             Listening-Configs=orders%02G%02%01""".replace("\n", "\r\n");
+
+    private static final String CHUNKED = """
+            POST /nacos/v1/ns/instance?serviceName=chunked HTTP/1.1
+            Host: localhost
+            Content-Type: application/x-www-form-urlencoded
+            Transfer-Encoding: chunked
+
+            """.replace("\n", "\r\n");
+
+    private static final String LAST = "GET /health/live HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
 
     private static HttpServer server;
 
@@ -160,6 +172,8 @@ class HttpConnectionTest {
                 "GET / HTTP/2.0|Host: localhost|505|HTTP/2.0 (expected: HTTP/1.1)",
                 "GET /%zz HTTP/1.1|Host: localhost|400|a % in the path is not followed by two hex digits",
                 "POST / HTTP/1.1|Host: localhost~Transfer-Encoding: gzip, chunked|501|Transfer-Encoding: gzip, chunked (expected: chunked)",
+                "POST / HTTP/1.1|Host: localhost~Transfer-Encoding: chunked~Transfer-Encoding: gzip~~0|400|Transfer-Encoding: 2 headers (expected: 1)",
+                "POST / HTTP/1.1|Host: localhost~Transfer-Encoding: chunked~Transfer-Encoding: chunked~~0|400|Transfer-Encoding: 2 headers (expected: 1)",
                 "POST / HTTP/1.1|Host: localhost~Content-Length: one|400|the request is malformed",
                 "POST / HTTP/1.1|Host: localhost~Content-Length: 99999999999|413|the body is too large",
                 "nonsense|Host: localhost|400|the request is malformed",
@@ -169,6 +183,34 @@ class HttpConnectionTest {
         assertThat(answer(line + "\r\n" + headers.replace("~", "\r\n") + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 " + status)
                 .contains("\"message\":\"" + message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3 9", "3\t9", "3 9;a=b", "3 x", "3\0", "3\r9", "\u000b3", "0x3", "+3", ""})
+    void aMalformedChunkSizeEndsTheConnection(String size) throws IOException {
+        for (String before : List.of("", "5\r\nx=1&y\r\n")) {
+            assertThat(answer(CHUNKED + before + size + "\r\n=2&\r\n12\r\nip=1.1.1.1&port=80\r\n0\r\n\r\n" + LAST))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("the request is malformed: invalid chunk size")
+                    .containsOnlyOnce("HTTP/1.1 ");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "B", "0000000000b", "b  ", "  b", "b;a=b", "b ; a=\"3 9\""})
+    void chunksMayHavePaddingExtensionsAndTrailers(String size) throws IOException {
+        String request = CHUNKED + size + "\r\nip=1.1.1.1&\r\n7\r\nport=80\r\n0\r\nX: 3 9\r\n\r\n";
+
+        assertThat(answer(request + request + LAST).split("HTTP/1.1 200", -1)).hasSize(4);
+    }
+
+    @Test
+    void onlyTheAnswerToHeadLacksItsBodyAmongRequestsThatAreSentAtOnce() throws IOException {
+        String get = "GET /nothing HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+        String[] answers = answer(get + get.replace("GET", "HEAD") + get + LAST).split("(?=HTTP/1\\.1 )", -1);
+
+        assertThat(answers).extracting(answer -> answer.endsWith("\r\n\r\n")).startsWith(false, true, false);
     }
 
     @Test
