@@ -197,6 +197,9 @@ public final class RosterClientBuilder {
      * Encrypts connections with TLS, with certificates that may change while the client runs. The client calls both
      * suppliers now and for each new connection, so they must not block. Open connections stay as they are.
      *
+     * <p>The server's certificate must name its host. As everywhere in the JDK, an {@code X509ExtendedTrustManager}
+     * checks that itself, so one that delegates must pass the {@code SSLEngine} on.
+     *
      * @param keys supplies the key managers for mutual TLS; an empty array presents no certificate
      * @param trust supplies the trust managers that verify the servers
      * @throws RosterException INVALID_ARGUMENT if the managers cannot be used now

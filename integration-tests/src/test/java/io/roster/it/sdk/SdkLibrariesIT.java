@@ -77,6 +77,19 @@ class SdkLibrariesIT {
                         assertThat(module + ' ' + type).as(missing).matches("oldest-grpc .*BlockingV2Stub"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"oldest-grpc", "boot-4.1", "shaded"})
+    void aCertificateForAnotherHostIsRejectedWithAnyTrust(String module) throws Exception {
+        try (SdkTour tour = new SdkTour(folder)) {
+            List<String> output = tour.callUnderTwoNames(SdkTour.jars(module));
+
+            for (String way : List.of(
+                    "trust store", "CA file", "key file", "JDK's manager", "plain manager", "extended manager")) {
+                assertThat(output).contains(way + ", localhost: accepted", way + ", other.test: wrong name");
+            }
+        }
+    }
+
     @Test
     void channelsOfTheOldestGrpcFindServices() throws Exception {
         try (TestServer server = TestServer.start("--startup-grace=0");

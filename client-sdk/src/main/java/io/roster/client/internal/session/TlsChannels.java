@@ -52,8 +52,8 @@ public final class TlsChannels implements ChannelFactory {
     /** Uses the first X.509 manager of each array, as the JDK does. */
     public static TlsChannels of(KeyManager[] keys, TrustManager[] trust) {
         return new TlsChannels(context -> {
-            context.trustManager(first(X509TrustManager.class, trust)
-                    .orElseThrow(() -> new IllegalArgumentException("there is no X509TrustManager")));
+            context.trustManager(new FixedTrustManagerFactory(first(X509TrustManager.class, trust)
+                    .orElseThrow(() -> new IllegalArgumentException("there is no X509TrustManager"))));
             first(X509KeyManager.class, keys).ifPresent(context::keyManager);
         });
     }
