@@ -3,6 +3,7 @@
 package io.roster.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
@@ -20,10 +21,9 @@ import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.proto.cluster.v1.FollowRequest;
 import io.roster.proto.cluster.v1.FollowerMessage;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +46,17 @@ class ClusterPortIT {
     /** Half of the connections send so many. A server that kept them would run out of memory. */
     private static final int RANDOM_BYTES = 8 << 20;
 
+    private static final int REPETITIONS = 16;
+
+    private static final String CONNECTED = "is connected: its registrations are complete";
+
     private static final String STRANGER = "127.0.0.1:1";
 
     @Test
     void badInputIsRefusedAndNotKept() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(2)) {
-            RosterProcess attacked = cluster.server(0);
+            List<RosterProcess> members = List.of(cluster.server(0), cluster.server(1));
+            members.forEach(member -> member.awaitLine(line -> line.contains(CONNECTED)));
             List<Socket> connections = new ArrayList<>();
             Random random = new Random(1);
             for (int i = 0; i < CONNECTIONS; i++) {
@@ -67,26 +72,27 @@ class ClusterPortIT {
             for (Socket socket : connections) {
                 socket.close();
             }
-            assertThat(attacked.output()).noneMatch(line -> line.contains("is not connected: its"));
-            try (RosterClient one = attacked.client().build();
+            try (RosterClient one = cluster.server(0).client().build();
                     RosterClient other = cluster.server(1).client().build()) {
                 assertShared(one, other);
+            }
+            for (RosterProcess member : members) {
+                // Before they first connect, the members report each other as not connected.
+                assertThat(member.output().stream().dropWhile(line -> !line.contains(CONNECTED)))
+                        .noneMatch(line -> line.contains("is not connected"));
             }
         }
     }
 
-    /** The server must close the connection. */
+    /** The server must close the connection. The bytes are repeated, because the system's buffers may hold them once. */
     private static void sendRandomBytes(Socket socket, Random random) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
-        try {
-            socket.getOutputStream().write(bytes);
-            socket.getInputStream().readAllBytes();
-        } catch (SocketTimeoutException open) {
-            throw new AssertionError("the connection is still open", open);
-        } catch (IOException reset) {
-            assertThat(socket.isConnected()).isTrue();
-        }
+        assertThatExceptionOfType(SocketException.class).isThrownBy(() -> {
+            for (int i = 0; i < REPETITIONS; i++) {
+                socket.getOutputStream().write(bytes);
+            }
+        });
     }
 
     /** Begins a call with a message of 2 GiB. The server must end the call as soon as it knows the length. */
