@@ -137,6 +137,10 @@ final class UpgradedServers implements AutoCloseable {
         return "127.0.0.1:" + servers.get(server).clusterPort();
     }
 
+    int port(int server) {
+        return servers.get(server).port();
+    }
+
     List<String> grpcAddresses() {
         return servers.stream()
                 .map(server -> "127.0.0.1:" + (server.port() + 1_000))

@@ -31,6 +31,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
+import io.roster.server.text.Shell;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -123,6 +124,7 @@ public final class DrainCalls {
     public void addTo(UnaryMethods methods) {
         methods.waiting(DrainsGrpc.getRehearseMethod(), queryLane, (request, caller) -> {
             Selection selection = Selection.of(access, decoder, caller, request.getSelector(), "Rehearse");
+            drains.checkStorable(selection.drain());
             Found found = find(selection);
             return DrainEffects.sum(selection, impact.of(found.services()).values())
                     .setAlreadyDrained(found.drainedBy(selection))
@@ -351,6 +353,9 @@ public final class DrainCalls {
     private DrainEffect undrain(UndrainRequest request, Caller caller) {
         Selection selection = Selection.of(access, decoder, caller, request.getSelector(), "Undrain");
         Drain drain = selection.drain();
+        if (drain.selector().by() == Drain.By.IP) {
+            checkSamePort(selection);
+        }
         Map<ServiceName, Set<InstanceKey>> drained = drain.isSingle()
                 ? drainedOne(selection)
                 : list.instances(drain.scope()).stream()
@@ -374,6 +379,38 @@ public final class DrainCalls {
                     .setProblem(DrainEffects.stillOut(each.after(), keys));
         }
         return DrainEffects.sum(selection, effects.values()).build();
+    }
+
+    /** Drains of a host and of its ports are independent. If only the other kind exists, the error says how to end it. */
+    private void checkSamePort(Selection selection) {
+        Drain asked = selection.drain();
+        List<Drain> ofHost = selection
+                .inScope(drains)
+                .filter(each ->
+                        each.selector().withoutPort().isSame(asked.selector().withoutPort()))
+                .toList();
+        List<Drain> others = ofHost.stream()
+                .filter(each -> each.selector().hasPort() != asked.selector().hasPort())
+                .toList();
+        if (others.isEmpty() || selection.isAmong(ofHost)) {
+            return;
+        }
+        String command = undrainCommand(others.get(0), asked.scope());
+        // A startup script ignores NOT_FOUND, but must learn that its port stays drained.
+        throw asked.selector().hasPort()
+                ? RegistryException.precondition("nothing was changed: the whole host is drained, not only "
+                        + asked.selector().text() + ". To end that drain for all ports, run: " + command)
+                : RegistryException.notFound(
+                        "no drain of the " + asked + " is in force, only of single ports. To end one, run: " + command);
+    }
+
+    /** The command that ends a drain within a scope, or beyond it if the drain is held and cannot end in part. */
+    private static String undrainCommand(Drain drain, Drain.Scope within) {
+        Drain.Scope scope = drain.isHeld() ? drain.scope() : within;
+        return "roster undrain --ip " + Shell.quoted(drain.selector().text())
+                + (scope.namespace().isEmpty() ? "" : " -n " + Shell.quoted(scope.namespace()))
+                + (scope.group().isEmpty() ? "" : " -g " + Shell.quoted(scope.group()))
+                + (scope.cluster().isEmpty() ? "" : " --cluster " + Shell.quoted(scope.cluster()));
     }
 
     /** The log compares strings, so each stored spelling of a host needs a command of its own. */

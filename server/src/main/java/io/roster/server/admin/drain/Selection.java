@@ -62,11 +62,13 @@ record Selection(
             case IP, INSTANCE, BY_NOT_SET -> new Drain.Selector(Drain.By.IP, selector.getIp());
             case ZONE -> new Drain.Selector(Drain.By.ZONE, selector.getZone());
             case APP -> new Drain.Selector(Drain.By.APP, selector.getApp());
+            case ADDRESS -> address("selector.address", selector.getAddress());
             case SCOPED ->
                 switch (scoped.getByCase()) {
                     case IP, BY_NOT_SET -> new Drain.Selector(Drain.By.IP, scoped.getIp());
                     case ZONE -> new Drain.Selector(Drain.By.ZONE, scoped.getZone());
                     case APP -> new Drain.Selector(Drain.By.APP, scoped.getApp());
+                    case ADDRESS -> address("selector.scoped.address", scoped.getAddress());
                 };
         };
         String value = decoded.value();
@@ -77,6 +79,14 @@ record Selection(
                     "an ip, a zone or an app of at most " + Limits.IP_LENGTH + " characters");
         }
         return new Selection(Drain.of(decoded, scope), null, null);
+    }
+
+    private static Drain.Selector address(String field, String text) {
+        Drain.Selector selector = Drain.Selector.ofAddress(text);
+        if (selector == null || selector.value().length() > Limits.IP_LENGTH || !Text.isLine(text)) {
+            throw RegistryException.invalid(field, text, "HOST:PORT, such as 10.0.0.7:8080 or [2001:db8::7]:8080");
+        }
+        return selector;
     }
 
     /** Decodes a scope, and checks that the caller may operate every service that can be in it. Null is all. */
@@ -124,8 +134,11 @@ record Selection(
                     : selector.getScopedBuilder().setScope(message(drain.scope()));
             target.setField(
                     target.getDescriptorForType()
-                            .findFieldByName(drain.selector().by().word()),
-                    drain.selector().value());
+                            .findFieldByName(
+                                    drain.selector().hasPort()
+                                            ? "address"
+                                            : drain.selector().by().word()),
+                    drain.selector().text());
         }
         return selector.build();
     }
@@ -156,17 +169,22 @@ record Selection(
         if (drain.selector().by() != Drain.By.IP) {
             return List.of(this);
         }
-        List<Selection> stored = Stream.concat(
-                        drains.held().stream().filter(each -> each.scope().overlaps(drain.scope())),
-                        drains.entries(drain.scope()::has).stream()
-                                .filter(entry -> drain.scope().has(entry.service(), entry.key()))
-                                .flatMap(entry -> entry.drains().stream()))
+        List<Selection> stored = inScope(drains)
                 .map(Drain::selector)
                 .filter(drain.selector()::isSame)
                 .distinct()
                 .map(spelled -> new Selection(drain.withSelector(spelled), null, null))
                 .toList();
         return stored.isEmpty() ? List.of(this) : stored;
+    }
+
+    /** The held drains that overlap the scope, and then the drains of the instances in it. */
+    Stream<Drain> inScope(DurableDrains drains) {
+        return Stream.concat(
+                drains.held().stream().filter(each -> each.scope().overlaps(drain.scope())),
+                drains.entries(drain.scope()::has).stream()
+                        .filter(entry -> drain.scope().has(entry.service(), entry.key()))
+                        .flatMap(entry -> entry.drains().stream()));
     }
 
     boolean covers(ServiceName name) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DrainEffect;
@@ -18,7 +19,10 @@ import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.text.Endpoint;
+import io.roster.server.text.Host;
 import io.roster.server.text.Shell;
+import io.roster.server.text.Text;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +45,11 @@ abstract class SelectingCommand extends ServerCommand {
 
     private static final String ALL = "*";
 
-    @Option(names = "--ip", paramLabel = "IP", description = "Select all instances with this IP address.")
+    @Option(
+            names = "--ip",
+            paramLabel = "IP[:PORT]",
+            description =
+                    "Select all instances with this IP address, or only those at one port, such as 10.0.0.7:8080 or [2001:db8::7]:8080.")
     private String ip = "";
 
     @Option(names = "--zone", paramLabel = "ZONE", description = "Select all instances in this zone.")
@@ -113,10 +121,17 @@ abstract class SelectingCommand extends ServerCommand {
         try {
             return call.get();
         } catch (StatusRuntimeException refusal) {
-            // A server that knows scopes would name the field "selector.scoped".
-            if ((selector.hasScoped() || selector.hasInstance())
-                    && refusal.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
-                    && String.valueOf(refusal.getStatus().getDescription()).startsWith("selector:")) {
+            if (refusal.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
+                throw refusal;
+            }
+            // A server that knows a kind of selector names its field, such as "selector.scoped.address".
+            String field = String.valueOf(refusal.getStatus().getDescription()).split(":", 2)[0];
+            if ((selector.hasAddress() || selector.getScoped().hasAddress())
+                    && List.of("selector", "selector.scoped").contains(field)) {
+                throw new CommandException(
+                        "nothing was changed: this server is too old for --ip with a port. Upgrade all servers, or name one instance with SERVICE IP:PORT");
+            }
+            if ((selector.hasScoped() || selector.hasInstance()) && field.equals("selector")) {
                 throw selector.hasScoped()
                         ? serverTooOld()
                         : new CommandException(
@@ -131,18 +146,41 @@ abstract class SelectingCommand extends ServerCommand {
             throw invocation.wrong("select the instances with exactly one of --ip, --zone and --app");
         }
         InstanceSelector.Builder selector = InstanceSelector.newBuilder();
-        if (isNarrowed()) {
-            ScopedSelector.Builder scoped = ScopedSelector.newBuilder().setScope(scope());
-            return selector.setScoped(
-                            !ip.isEmpty()
-                                    ? scoped.setIp(InstanceArgument.host(ip))
-                                    : !zone.isEmpty() ? scoped.setZone(zone) : scoped.setApp(app))
-                    .build();
+        Message.Builder target = isNarrowed() ? selector.getScopedBuilder().setScope(scope()) : selector;
+        if (!zone.isEmpty()) {
+            set(target, "zone", zone);
+        } else if (!app.isEmpty()) {
+            set(target, "app", app);
+        } else {
+            setHost(target);
         }
-        return (!ip.isEmpty()
-                        ? selector.setIp(InstanceArgument.host(ip))
-                        : !zone.isEmpty() ? selector.setZone(zone) : selector.setApp(app))
-                .build();
+        return selector.build();
+    }
+
+    /** Selects the host or the port that --ip names. What may be a mistyped port never selects the whole host. */
+    private void setHost(Message.Builder target) {
+        // Without brackets, the last part of a valid IPv6 address is no port.
+        Endpoint parsed = Host.address(ip) == null ? Endpoint.parseLogged(ip) : null;
+        if (parsed != null && InstanceArgument.port(parsed) != Endpoint.NO_PORT) {
+            set(target, "address", Text.address(parsed.host(), InstanceArgument.port(parsed)));
+        } else if (parsed == null
+                ? needsBrackets(ip)
+                : parsed.scheme().isEmpty() && !parsed.path().isEmpty()) {
+            throw invocation.wrong("--ip: " + Text.shown(ip)
+                    + " (expected: IP or IP:PORT, such as 10.0.0.7, 10.0.0.7:8080 or [2001:db8::7]:8080)");
+        } else {
+            set(target, "ip", InstanceArgument.host(ip));
+        }
+    }
+
+    /** Whether a colon in a host would be read as the start of a port. */
+    private static boolean needsBrackets(String host) {
+        return host.contains(":") && Host.address(host) == null;
+    }
+
+    /** A selector with a scope and one without have fields of the same names. */
+    private static void set(Message.Builder selector, String field, String value) {
+        selector.setField(selector.getDescriptorForType().findFieldByName(field), value);
     }
 
     final boolean isNarrowed() {
@@ -194,9 +232,11 @@ abstract class SelectingCommand extends ServerCommand {
         }
         ScopedSelector scoped = selector.getScoped();
         return selector.hasScoped()
-                ? option(scoped.getByCase(), scoped.getIp() + scoped.getZone() + scoped.getApp())
+                ? option(scoped.getByCase(), scoped.getIp() + scoped.getAddress() + scoped.getZone() + scoped.getApp())
                         + options(scoped.getScope())
-                : option(selector.getByCase(), selector.getIp() + selector.getZone() + selector.getApp());
+                : option(
+                        selector.getByCase(),
+                        selector.getIp() + selector.getAddress() + selector.getZone() + selector.getApp());
     }
 
     private static String options(DrainScope scope) {
@@ -206,7 +246,11 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     private static String option(Enum<?> by, String value) {
-        return "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + Shell.quoted(value);
+        return switch (by.name()) {
+            case "ADDRESS" -> "--ip " + Shell.quoted(value);
+            case "IP" -> "--ip " + Shell.quoted(needsBrackets(value) ? '[' + value + ']' : value);
+            default -> "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + Shell.quoted(value);
+        };
     }
 
     final void print(DrainEffect effect, PrintWriter out) {

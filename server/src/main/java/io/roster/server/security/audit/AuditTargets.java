@@ -78,8 +78,10 @@ public final class AuditTargets {
         if (!parts.matches()) {
             return null;
         }
+        Drain.By by = Drain.By.valueOf(parts.group(1).toUpperCase(Locale.ROOT));
+        Drain.Selector address = by == Drain.By.IP ? Drain.Selector.ofAddress(parts.group(2)) : null;
         return Drain.of(
-                new Drain.Selector(Drain.By.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), parts.group(2)),
+                address == null ? new Drain.Selector(by, parts.group(2)) : address,
                 new Drain.Scope(
                         Strings.nullToEmpty(parts.group(3)),
                         Strings.nullToEmpty(parts.group(4)),

@@ -11,6 +11,7 @@ import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficPolicy;
+import io.roster.server.text.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class TrafficMapper {
     }
 
     private static StoredDrain stored(Drain drain) {
-        return StoredDrain.newBuilder()
+        StoredDrain.Builder stored = StoredDrain.newBuilder()
                 .setBy(drain.selector().by().name())
                 .setValue(drain.selector().value())
                 .setNamespace(drain.scope().namespace())
@@ -61,8 +62,11 @@ public final class TrafficMapper {
                 .setReason(drain.reason())
                 .setSinceMs(drain.sinceMs())
                 .setHeld(drain.isHeld())
-                .setKeepsListed(drain.keepsListed())
-                .build();
+                .setKeepsListed(drain.keepsListed());
+        if (drain.selector().hasPort()) {
+            stored.setPort(drain.selector().port());
+        }
+        return stored.build();
     }
 
     public static Map<TrafficPolicy.Rule, String> rules(StoredRules stored) {
@@ -98,7 +102,10 @@ public final class TrafficMapper {
 
     private static Drain drain(StoredDrain stored) {
         return new Drain(
-                new Drain.Selector(StoredMapper.constant(Drain.By.class, stored.getBy()), stored.getValue()),
+                new Drain.Selector(
+                        StoredMapper.constant(Drain.By.class, stored.getBy()),
+                        stored.getValue(),
+                        stored.hasPort() ? stored.getPort() : Endpoint.NO_PORT),
                 new Drain.Scope(stored.getNamespace(), stored.getGroup(), stored.getCluster()),
                 stored.getAuthor(),
                 stored.getReason(),

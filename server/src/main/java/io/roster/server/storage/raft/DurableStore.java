@@ -249,6 +249,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return applier.state();
     }
 
+    /** See {@link CommandLog#clusterVersion}; 0 while it is not known, and for a log in memory. */
+    int clusterVersion() {
+        return commands.clusterVersion();
+    }
+
     CompletableFuture<Long> drainRevision() {
         return applier.drainRevision();
     }

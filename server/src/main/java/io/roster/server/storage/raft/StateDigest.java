@@ -64,7 +64,7 @@ final class StateDigest {
             Drain.Scope scope = drain.scope();
             digest += of(
                     drain.selector().by().name(),
-                    drain.selector().value(),
+                    drain.selector().text(),
                     scope.namespace(),
                     scope.group(),
                     scope.cluster(),

@@ -37,11 +37,13 @@ class DurableDrainTest extends Sites {
         Map<Setting, Object> settings = Map.of(Setting.DURABLE, !kept.equals("saved state"), Setting.WARM_START, true);
         String listed;
         try (Site first = site("one", settings)) {
-            register(first, "orders", 4);
+            register(first, "orders", 5);
             run(first, 0, "service set orders --same-zone 2");
             run(first, 0, "drain --zone z2 --reason disks");
             run(first, 0, "drain --zone z3 -n public --hold");
             run(first, 0, "drain orders 127.0.0.9:4 --hold");
+            run(first, 0, "drain --ip 127.0.0.9:5");
+            run(first, 0, "drain --ip 127.0.0.9:6 --hold");
             listed = run(first, 0, "undrain");
         }
         if (kept.equals("backup")) {
@@ -50,10 +52,11 @@ class DurableDrainTest extends Sites {
             files.restore(folder.resolve("backup"), folder.resolve("restored"));
         }
         Site second = site(kept.equals("backup") ? "restored" : "one", settings);
-        register(second, "orders", 4);
+        register(second, "orders", 5);
 
+        assertThat(run(second, 0, "undrain")).isEqualTo(listed).contains("--ip 127.0.0.9:5", "--ip 127.0.0.9:6");
+        second.register("orders", 6);
         assertThat(second.ports("orders")).containsExactly(1);
-        assertThat(run(second, 0, "undrain")).isEqualTo(listed);
         assertThat(run(second, 0, "service set orders")).containsPattern("same-zone +2");
         run(second, 0, "undrain --zone z3");
         run(second, 0, "drain --zone z1");

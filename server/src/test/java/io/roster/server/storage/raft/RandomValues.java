@@ -58,7 +58,7 @@ record RandomValues(Random random) {
         } else if (type == InstanceKey.class) {
             return new InstanceKey(text(), random.nextInt(65_536), text());
         } else if (type == Drain.Selector.class) {
-            return new Drain.Selector((Drain.By) of(Drain.By.class), text());
+            return new Drain.Selector((Drain.By) of(Drain.By.class), text(), random.nextInt(3) - 1);
         } else if (type == GrayRule.class) {
             return new GrayRule(
                     (GrayRule.Kind) of(GrayRule.Kind.class), Integer.toString(random.nextInt(100)), random.nextInt());

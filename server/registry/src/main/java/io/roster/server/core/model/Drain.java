@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import io.roster.server.text.Endpoint;
 import io.roster.server.text.Host;
+import io.roster.server.text.Text;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -44,40 +46,81 @@ public record Drain(
         private final By by;
         private final String value;
         private final String canonical;
+        private final int port;
 
         public Selector(By by, String value) {
+            this(by, value, Endpoint.NO_PORT);
+        }
+
+        /** Takes the one port that a selector by IP selects, or {@link Endpoint#NO_PORT} for the whole host. */
+        public Selector(By by, String value, int port) {
             this.by = by;
             this.value = value;
             this.canonical = by == By.IP ? Host.canonical(value) : value;
+            this.port = port;
+        }
+
+        /** Reads the {@link #text} of a selector with a port. Returns null for any other string. */
+        public static @Nullable Selector ofAddress(String text) {
+            Endpoint address = Endpoint.parse(text);
+            return address == null
+                            || address.port() == Endpoint.NO_PORT
+                            || !(address.scheme() + address.path()).isEmpty()
+                    ? null
+                    : new Selector(By.IP, address.host(), address.port());
         }
 
         public By by() {
             return by;
         }
 
-        /** The value as the operator has spelled it. */
+        /** The value as the operator has spelled it, without the port. */
         public String value() {
             return value;
         }
 
+        public boolean hasPort() {
+            return port != Endpoint.NO_PORT;
+        }
+
+        public int port() {
+            return port;
+        }
+
+        /** The value with the port, if there is one. */
+        public String text() {
+            return hasPort() ? Text.address(value, port) : value;
+        }
+
+        public Selector withoutPort() {
+            return new Selector(by, value);
+        }
+
         /** Whether both select the same instances. */
         public boolean isSame(Selector other) {
-            return by == other.by && canonical.equals(other.canonical);
+            return by == other.by && canonical.equals(other.canonical) && port == other.port;
+        }
+
+        private boolean hasAddressOf(InstanceKey key) {
+            return canonical.equals(key.ip()) && (!hasPort() || port == key.port());
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Selector selector && by == selector.by && value.equals(selector.value);
+            return other instanceof Selector selector
+                    && by == selector.by
+                    && value.equals(selector.value)
+                    && port == selector.port;
         }
 
         @Override
         public int hashCode() {
-            return 31 * by.hashCode() + value.hashCode();
+            return 31 * (31 * by.hashCode() + value.hashCode()) + port;
         }
 
         @Override
         public String toString() {
-            return by == By.INSTANCE ? by.word() : by.word() + ' ' + value;
+            return by == By.INSTANCE ? by.word() : by.word() + ' ' + text();
         }
     }
 
@@ -135,7 +178,7 @@ public record Drain(
     public boolean matches(ServiceName service, InstanceKey registered, InstanceKey listed, String zone, String app) {
         return scope.has(service, registered)
                 && switch (selector.by) {
-                    case IP -> selector.canonical.equals(listed.ip()) || selector.canonical.equals(registered.ip());
+                    case IP -> selector.hasAddressOf(listed) || selector.hasAddressOf(registered);
                     case ZONE -> selector.value.equals(zone);
                     case APP -> selector.value.equals(app);
                     case INSTANCE -> false;

@@ -75,7 +75,7 @@ public final class ReleasedForm {
                                 ? new InstanceOverride(null, 0.0, null)
                                 : new InstanceOverride(false, null, null));
             } else {
-                marked.put(MARK + drain.selector().by().word(), drain.selector().value());
+                marked.put(MARK + drain.selector().by().word(), drain.selector().text());
                 all = all.patchedWith(new InstanceOverride(false, null, marked));
             }
         }
