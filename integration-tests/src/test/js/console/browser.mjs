@@ -65,7 +65,7 @@ export async function call(method, request) {
 }
 
 export const register = (serviceName, ip, metadata = {}, more = {}) => http('POST', '/nacos/v1/ns/instance', {
-  ...more, serviceName, ip, port: 8080, metadata: JSON.stringify({ 'preserved.heart.beat.timeout': 3600000, 'preserved.ip.delete.timeout': 3600000, ...metadata }),
+  serviceName, ip, port: 8080, ...more, metadata: JSON.stringify({ 'preserved.heart.beat.timeout': 3600000, 'preserved.ip.delete.timeout': 3600000, ...metadata }),
 });
 
 export const publish = (dataId, content) => http('POST', '/nacos/v1/cs/configs', { dataId, group: 'DEFAULT_GROUP', type: 'yaml', content });

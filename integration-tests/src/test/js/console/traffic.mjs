@@ -117,6 +117,18 @@ await page.getByRole('button', { name: 'Undrain b', exact: true }).waitFor({ sta
 assert.deepEqual(await list(inTest), ['127.0.0.10']);
 assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 
+await page.getByLabel('Drain by').selectOption('ip');
+await register('ports', '127.0.0.12');
+await register('ports', '127.0.0.12', {}, { port: 9090 });
+await page.getByLabel('Host (IP address)', { exact: true }).fill('127.0.0.12:9090');
+await click('Dry run');
+await confirm('Drain', 'Drain');
+await see('when you undrain it');
+assert.deepEqual(await list('serviceName=ports'), ['127.0.0.12']);
+await confirm('Undrain 127.0.0.12:9090', 'Undrain');
+await see('None.');
+assert.deepEqual(await list('serviceName=ports'), ['127.0.0.12', '127.0.0.12']);
+
 await page.getByLabel('Drain by').selectOption('zone');
 await page.getByLabel('Zone', { exact: true }).fill('b');
 await page.getByLabel('Reason').fill('rewiring');

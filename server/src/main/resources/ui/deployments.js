@@ -14,6 +14,9 @@ import { clock, count, number, t } from './text.js';
 const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half of its healthy instances') };
 
+/** A host with a port has a selector of its own, which an older server rejects. IPv6 needs brackets for it. */
+const selectorOf = (by, value) => ({ [by === 'ip' && /^(\[.+\]|[^:]+):\d+$/.test(value) ? 'address' : by]: value });
+
 const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);
 
 export function Effect({ effect }) {
@@ -100,7 +103,7 @@ function Rehearsal({ onDrained }) {
     forget();
     const before = edits.current;
     const scope = (namespace() || group.trim()) && { namespace: namespace() || '*', group: group.trim() };
-    const selector = within({ [by]: value.trim() }, scope);
+    const selector = within(selectorOf(by, value.trim()), scope);
     const effect = await call('Drains/Rehearse', { selector });
     const request = { selector, hold: Boolean(hold) || undefined, reason: reason.trim() || undefined };
     const name = [t('{0}: {1}', kinds[by], value.trim()), group.trim() && t('{0}: {1}', t('Group'), group.trim())].filter(Boolean).join(', ');
@@ -171,7 +174,7 @@ export function Deployments() {
       ${ended && html`<${Success}>${t('The drain of {0} has ended.', ended.name)}<//>
         ${ended.remaining.map((each) => html`<p class="warn"><${ServiceLink} service=${each.service} />: ${each.problem}</p>`)}`}
       ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
-        [t('Kind'), (row) => kinds[row.by] ?? t('Instance')],
+        [t('Kind'), (row) => ({ ...kinds, address: t('Address') })[row.by] ?? t('Instance')],
         [t('Name'), (row) => row.value],
         [t('Namespace'), (row) => (row.scope?.namespace ?? '*').replace('*', t('all'))],
         [t('Group'), (row) => row.scope?.group ?? t('all')],

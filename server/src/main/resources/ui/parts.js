@@ -213,7 +213,8 @@ const drainOptions = ({ force, hold, reason }) => [...(force ? ['--force'] : [])
 
 const selecting = (selector) => {
   const { scope = {}, ...kind } = selector.scoped ?? selector;
-  return [...Object.entries(kind).map(([by, value]) => `--${by}=${value}`), ...inGroup(scope)];
+  return [...Object.entries(kind).map(([by, value]) => `--${by === 'address' ? 'ip' : by}=${value}`), ...inGroup(scope),
+    ...(scope.cluster ? ['--cluster', scope.cluster] : [])];
 };
 
 /** The words of the command for a call. Other calls need `roster call`. */

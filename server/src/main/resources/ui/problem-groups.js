@@ -23,7 +23,7 @@ import { count, fromServer, number, t } from './text.js';
  * @typedef {{problems?: {member?: string, kind: string, reason: string, remedy?: string}[]}} Report
  * @typedef {{rollouts?: {key: ConfigKey, percent?: number, reached?: number, programs?: number, paused?: boolean}[],
  *   more?: boolean}} Rollouts
- * @typedef {{ip?: string, zone?: string, app?: string, scope?: Place}} Selector
+ * @typedef {{ip?: string, address?: string, zone?: string, app?: string, scope?: Place}} Selector
  * @typedef {{selector: Selector & {scoped?: Selector, instance?: {service: Service, key: {ip: string, port: number}}},
  *   instances?: number, parts?: {scope: Place}[], details?: {author?: string, reason?: string}}} Drain
  */
@@ -126,10 +126,10 @@ const memberRows = ({ problems = [] } = {}) => problems.map((each) => ({
 function drainRow({ selector, instances, parts = [], details }) {
   const why = joined(by(details?.author), details?.reason);
   if (selector.instance) return serviceRow(selector.instance.service, joined(address(selector.instance.key), why));
-  const { ip, zone, app, scope } = selector.scoped ?? selector;
+  const { ip, address: withPort, zone, app, scope } = selector.scoped ?? selector;
   const within = scope?.namespace === '*' ? undefined : scope;
   return {
-    name: (zone && t('Zone {0}', zone)) || (app && t('Application {0}', app)) || t('Host {0}', ip),
+    name: (zone && t('Zone {0}', zone)) || (app && t('Application {0}', app)) || t('Host {0}', withPort ?? ip),
     link: href('deployments', within && { namespace: within.namespace }),
     place: within ? placeOf(within) : [...new Set(parts.map((part) => part.scope.namespace))].join(', '),
     detail: joined(t('drained instances: {0}', count(instances)), why),
