@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -195,6 +197,26 @@ class OptionsTest {
         assertThat(works("-n test services -n test").err()).doesNotContain("repeated");
         assertThat(works("services --user root --token-file unknown.token").err())
                 .contains("--token-file has no effect");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        override orders 127.0.0.9:1 --remove --weight 2      | --remove removes the whole override
+        override orders 127.0.0.9:1 --remove --enabled false | --remove removes the whole override
+        override orders 127.0.0.9:1 --remove --metadata a=b  | --remove removes the whole override
+        migrate clients --all -n test                        | -n and -g need --service
+        migrate back -n test                                 | -n and -g need --service
+        migrate back -g PAY                                  | -n and -g need --service
+        migrate back --service=                              | --service is empty
+        migrate check nacos://127.0.0.1:1 --only=,           | --only is empty
+        secret reseal --namespace=                           | --namespace is empty
+        """)
+    void aCommandThatWouldChangeMoreThanItNamesIsRejected(String line, String error) {
+        Run run = replay(line);
+
+        assertThat(run.result().exitCode()).isEqualTo(2);
+        assertThat(run.result().err()).contains(error);
+        assertThat(run.isRejected()).as("sends no call: %s", run.requests()).isTrue();
     }
 
     @Test

@@ -56,6 +56,9 @@ public final class ResealCommand extends ServerCommand {
     }
 
     private void resealStored(Connection server, PrintWriter out) {
+        if (namespace.isEmpty() && invocation.has("--namespace")) {
+            throw invocation.wrong("--namespace is empty. Name a namespace, or use -A for all");
+        }
         ResealRequest request = ResealRequest.newBuilder()
                 .setNamespace(namespace)
                 .setCheckOnly(isDryRun)

@@ -127,6 +127,9 @@ public final class MigrationCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
+            if (only.isEmpty() && invocation.has("--only")) {
+                throw invocation.wrong("--only is empty. Name a namespace, or omit the option to migrate all");
+            }
             CheckSourceRequest request = CheckSourceRequest.newBuilder()
                     .setSource(source)
                     .setUser(user)
@@ -297,12 +300,13 @@ public final class MigrationCommands {
                 print(server.migration().stopSending(StopSendingRequest.getDefaultInstance()), out);
                 return;
             }
-            if (service.isEmpty()) {
-                invocation.warnOfIgnored(
-                        "without --service: clients of all namespaces and groups are redirected; use --stop to"
-                                + " stop the cut-over",
-                        "--namespace",
-                        "--group");
+            if (service.isEmpty() && (invocation.has("--namespace") || invocation.has("--group"))) {
+                throw invocation.wrong("-n and -g need --service. Without it, the clients of all namespaces and groups"
+                        + " would be redirected");
+            }
+            if (back && service.isEmpty() && invocation.has("--service")) {
+                throw invocation.wrong(
+                        "--service is empty. Name a service, or omit the option to redirect all clients");
             }
             if (back) {
                 warnOfDifferences(server);
