@@ -58,7 +58,7 @@ final class CommandsPage {
         %s
         %s
 
-        If you give an option that has no effect, such as `--hold` with `drain --dry-run`, the command still runs, and
+        If you give an option that has no effect, such as `--weight` with `override --remove`, the command still runs, and
         prints a warning on standard error.
 
         ## Namespaces

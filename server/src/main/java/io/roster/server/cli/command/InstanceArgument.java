@@ -76,8 +76,7 @@ final class InstanceArgument {
         return isWhole || parsed == null || Host.address(parsed.host()) == null ? text : parsed.host();
     }
 
-    /** The port of an address, else the default one of its scheme, else {@link Endpoint#NO_PORT}. */
-    static int port(Endpoint address) {
+    private static int port(Endpoint address) {
         return address.portOr(DEFAULT_PORTS.getOrDefault(address.scheme(), Endpoint.NO_PORT));
     }
 

@@ -52,12 +52,10 @@ final class OverrideCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) {
-        if (isRemoved && (isEnabled != null || weight != null || !metadata.isEmpty())) {
-            throw invocation.wrong("--remove removes the whole override, so it cannot be combined with --enabled,"
-                    + " --weight or --metadata");
-        }
         LastInstanceWarning last = new LastInstanceWarning(server, instance.service());
         if (isRemoved) {
+            invocation.warnOfIgnored(
+                    "with --remove: the whole override is removed", "--enabled", "--weight", "--metadata");
             server.operator()
                     .removeOverride(RemoveOverrideRequest.newBuilder()
                             .setService(instance.service())

@@ -161,8 +161,8 @@ abstract class SelectingCommand extends ServerCommand {
     private void setHost(Message.Builder target) {
         // Without brackets, the last part of a valid IPv6 address is no port.
         Endpoint parsed = Host.address(ip) == null ? Endpoint.parseLogged(ip) : null;
-        if (parsed != null && InstanceArgument.port(parsed) != Endpoint.NO_PORT) {
-            set(target, "address", Text.address(parsed.host(), InstanceArgument.port(parsed)));
+        if (parsed != null && parsed.port() != Endpoint.NO_PORT) {
+            set(target, "address", Text.address(parsed.host(), parsed.port()));
         } else if (parsed == null
                 ? needsBrackets(ip)
                 : parsed.scheme().isEmpty() && !parsed.path().isEmpty()) {

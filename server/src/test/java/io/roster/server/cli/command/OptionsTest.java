@@ -201,15 +201,11 @@ class OptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        override orders 127.0.0.9:1 --remove --weight 2      | --remove removes the whole override
-        override orders 127.0.0.9:1 --remove --enabled false | --remove removes the whole override
-        override orders 127.0.0.9:1 --remove --metadata a=b  | --remove removes the whole override
-        migrate clients --all -n test                        | -n and -g need --service
-        migrate back -n test                                 | -n and -g need --service
-        migrate back -g PAY                                  | -n and -g need --service
-        migrate back --service=                              | --service is empty
-        migrate check nacos://127.0.0.1:1 --only=,           | --only is empty
-        secret reseal --namespace=                           | --namespace is empty
+        migrate back -n test                       | -n and -g need --service
+        migrate back -g PAY                        | -n and -g need --service
+        migrate back --service=                    | --service is empty
+        migrate check nacos://127.0.0.1:1 --only=, | --only is empty
+        secret reseal --namespace=                 | --namespace is empty
         """)
     void aCommandThatWouldChangeMoreThanItNamesIsRejected(String line, String error) {
         Run run = replay(line);

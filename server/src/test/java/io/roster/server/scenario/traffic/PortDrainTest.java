@@ -64,7 +64,7 @@ class PortDrainTest {
         127.0.0.9:81               | 127.0.0.9 81
         shop-1/127.0.0.9:81        | 127.0.0.9 81
         dubbo://127.0.0.9:81/a.B?c | 127.0.0.9 81
-        http://127.0.0.9/health    | 127.0.0.9 80
+        http://127.0.0.9:80/health | 127.0.0.9 80
         [::1]:81                   | ::1 81
         [::1%lo]:81                | ::1 81
         0:0:0:0:0:0:0:1:81         | ::1 81
@@ -82,7 +82,7 @@ class PortDrainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.9", "/127.0.0.9", "grpc://127.0.0.9", "::1", "[::1]", "0:0:0:0:0:0:0:1"})
+    @ValueSource(strings = {"127.0.0.9", "/127.0.0.9", "http://127.0.0.9/health", "::1", "[::1]", "0:0:0:0:0:0:0:1"})
     void withoutAPortTheWholeHostIsDrained(String typed) {
         run(site, 0, "drain --ip " + typed);
 

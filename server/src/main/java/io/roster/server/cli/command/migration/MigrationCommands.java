@@ -300,13 +300,20 @@ public final class MigrationCommands {
                 print(server.migration().stopSending(StopSendingRequest.getDefaultInstance()), out);
                 return;
             }
-            if (service.isEmpty() && (invocation.has("--namespace") || invocation.has("--group"))) {
+            if (back && service.isEmpty() && (invocation.has("--namespace") || invocation.has("--group"))) {
                 throw invocation.wrong("-n and -g need --service. Without it, the clients of all namespaces and groups"
                         + " would be redirected");
             }
             if (back && service.isEmpty() && invocation.has("--service")) {
                 throw invocation.wrong(
                         "--service is empty. Name a service, or omit the option to redirect all clients");
+            }
+            if (service.isEmpty()) {
+                invocation.warnOfIgnored(
+                        "without --service: clients of all namespaces and groups are redirected; use --stop to"
+                                + " stop the cut-over",
+                        "--namespace",
+                        "--group");
             }
             if (back) {
                 warnOfDifferences(server);
