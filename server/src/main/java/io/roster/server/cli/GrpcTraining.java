@@ -84,7 +84,7 @@ final class GrpcTraining {
         requests.request(payload(
                 "InstanceRequest",
                 '{' + SERVICE + ",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"127.0.0.1\",\"port\":2}}"));
-        await(stream, message -> message.getMetadata().getType().equals("NotifySubscriberRequest"));
+        // The first push is delayed. Waiting for it would leave the warm-up time for only a few rounds.
         stream.write(payload("NotifySubscriberResponse", "{\"resultCode\":200,\"requestId\":\"1\"}"));
         requests.request(payload(
                 "ConfigBatchListenRequest",

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -148,6 +149,36 @@ public final class Outbox {
             fanout.lost().onSubscribed(service, client);
         }
         return subscription;
+    }
+
+    /**
+     * Holds back the pushes of an existing subscription for a time, and then sends what it needs. Further calls in that time
+     * double it, but only once, so a client that keeps subscribing still gets its pushes.
+     */
+    public void hold(ServiceName service, View view, long holdMs) {
+        SubscriptionState subscription = Objects.requireNonNull(subscriptions.get(new Key(service, view)));
+        subscription.isHeldAgain = subscription.isHeld;
+        if (subscription.isHeld) {
+            return;
+        }
+        subscription.isHeld = true;
+        long revision = subscription.feed().latest().revision();
+        fanout.loop().after(holdMs, () -> {
+            if (subscription.isHeldAgain) {
+                fanout.loop().after(holdMs, () -> release(subscription, revision));
+            } else {
+                release(subscription, revision);
+            }
+        });
+    }
+
+    private void release(SubscriptionState subscription, long heldAtRevision) {
+        subscription.isHeld = false;
+        // If an instance has left meanwhile, even the first push counts as the delivery of that change.
+        subscription.hasCaughtUp |= subscription.feed().lossRevision() > heldAtRevision;
+        if (!fanout.isMuted()) {
+            push(subscription);
+        }
     }
 
     /**
@@ -356,6 +387,9 @@ public final class Outbox {
     private int send(SubscriptionState subscription) {
         if (subscription.sinceMs == SubscriptionPeriod.NOT_YET && !subscription.keepsEarlierList()) {
             subscription.sinceMs = fanout.loop().wallClockMs();
+        }
+        if (subscription.isHeld) {
+            return 0;
         }
         long former = subscription.sentRevision();
         Object message = subscription.nextMessage(encoder);

@@ -95,7 +95,7 @@ final class PropagationCheck {
             return State.STARTUP_GRACE;
         }
         if (subscription.isQueued || subscription.sentRevision() < revision) {
-            return State.SLOW;
+            return subscription.isHeld && !subscription.isQueued ? State.UNCONFIRMED : State.SLOW;
         }
         Receipt receipt = receipts.get(subscription);
         if (receipt == null) {

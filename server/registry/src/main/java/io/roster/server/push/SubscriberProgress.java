@@ -28,7 +28,7 @@ public record SubscriberProgress(
         CONFIRMED,
         /** The list was sent to a client that cannot confirm it. */
         SENT,
-        /** The list was sent, and the client has not confirmed it yet. */
+        /** The list was sent, or is held back for a moment, and the client has not confirmed it yet. */
         UNCONFIRMED,
         /** The list waits until the client reads. */
         SLOW,

@@ -47,6 +47,12 @@ final class SubscriptionState {
     /** Whether it is in its outbox's queue. */
     boolean isQueued;
 
+    /** Whether its pushes are {@linkplain Outbox#hold held back}. */
+    boolean isHeld;
+
+    /** Whether it was held again during its present hold. */
+    boolean isHeldAgain;
+
     /** Whether it once had the latest list. Until then, the age of a change says nothing about the speed of pushes. */
     boolean hasCaughtUp;
 

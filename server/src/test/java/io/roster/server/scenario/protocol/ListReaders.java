@@ -101,12 +101,23 @@ record ListReaders(Site site, Peer.Grpc grpc, NacosPeer nacos) {
         assertThat(dns("orders")).isEqualTo(state == ListState.STALE ? "SERVFAIL" : "NOERROR");
     }
 
-    /** The push for the fuzzy watch follows that for the subscription, if there is one. */
+    /**
+     * The fuzzy watch starts when the first push of the subscription is due, so its push follows that one. If the Java
+     * client keeps its list, the first push to a later subscriber shows that time.
+     */
     void assertNacosPushes(boolean keeps) throws InterruptedException {
-        try (Peer.Grpc own = Peer.at("127.0.0.1").grpc(site.server().grpcPort())) {
+        try (Peer.Grpc own = Peer.at("127.0.0.1").grpc(site.server().grpcPort());
+                Peer.Grpc other = Peer.at("127.0.0.1").grpc(site.server().grpcPort())) {
             NacosPeer client =
                     new NacosPeer(own.channel(), "127.0.0.1", "{},'clientVersion':'Nacos-Java-Client:v3.0.0'");
             client.subscribe("orders");
+            if (keeps) {
+                NacosPeer later = new NacosPeer(other.channel(), "127.0.0.1");
+                later.subscribe("orders");
+                later.awaitPush("NotifySubscriberRequest");
+            } else {
+                client.awaitPush("NotifySubscriberRequest");
+            }
             client.ask(
                     "NamingFuzzyWatchRequest",
                     "{'groupKeyPattern':'public>>DEFAULT_GROUP>>*','watchType':'WATCH',"
@@ -114,7 +125,7 @@ record ListReaders(Site site, Peer.Grpc grpc, NacosPeer nacos) {
             String pushes = client.pushes()
                     .until(push -> push.getMetadata().getType().contains("FuzzyWatchSync"))
                     .toString();
-            assertThat(pushes.contains("NotifySubscriberRequest")).as(pushes).isEqualTo(!keeps);
+            assertThat(pushes).doesNotContain("NotifySubscriberRequest");
             assertThat(pushes.contains("DELETE_SERVICE")).as(pushes).isEqualTo(!keeps);
         }
     }

@@ -98,8 +98,7 @@ final class EncodedServiceInfo implements LargeValue {
 
     /** The list as the response to a request for these clusters. */
     EncodedMessage answer(String type, String clusters) {
-        // The push that follows a subscription must be newer, or clients log a warning.
-        long timeMs = snapshot.validAtMs(clock.nowMs() - 1);
+        long timeMs = snapshot.validAtMs(clock.nowMs());
         return message(
                 type,
                 "{\"resultCode\":200,\"errorCode\":0,\"message\":\"success\",\"success\":true,",

@@ -51,6 +51,12 @@ final class NacosSession implements OutboundStream {
     /** How long its instances stay after that: clients register them again within 3 s. */
     private static final long REDO_MS = 5_000;
 
+    /**
+     * How long a subscription gets no push after its response. Clients handle the two on different threads, and the older
+     * list can win if they arrive together. Nacos avoids that by delaying every push by this time.
+     */
+    private static final long FIRST_PUSH_DELAY_MS = 500;
+
     private final SessionParts parts;
     private final SharedSessionState shared;
     private final NacosConnection connection;
@@ -158,8 +164,8 @@ final class NacosSession implements OutboundStream {
     }
 
     /**
-     * Subscribes to a service. The server pushes the list in addition to the response, because clients that subscribe
-     * again after a reconnect ignore the response. If the same subscription exists already, there is no push.
+     * Subscribes to a service. The server pushes the list a moment after the response, because clients that subscribe
+     * again after a reconnect ignore the response. If the same subscription exists already, it pushes only changes.
      *
      * @param answer receives the current list before anything is pushed
      */
@@ -174,6 +180,7 @@ final class NacosSession implements OutboundStream {
         long have = subscriptions.of(service).contains(wanted) ? now.revision() : first;
         outbox.subscribe(service, view, have, revision -> {
             subscriptions.put(service, wanted);
+            outbox.hold(service, view, FIRST_PUSH_DELAY_MS);
             answer.accept(list);
         });
     }

@@ -66,7 +66,7 @@ class ClientDetectionTest {
         client.register("orders", "10.0.0.1");
         NacosWireServer.Client consumer = server.client();
         consumer.subscribe("orders", "");
-        consumer.received();
+        consumer.receivedAfterDelay();
         server.loops.freeze(40_000, client::vanish);
         consumer.ask("HealthCheckRequest", "{}");
         server.loops.advance(5_000);
@@ -85,7 +85,7 @@ class ClientDetectionTest {
     @Test
     void aSlowConsumerIsRemovedAfterFiveMinutes() {
         client.subscribe("orders", "");
-        client.received();
+        client.receivedAfterDelay();
         NacosWireServer.Client provider = server.client();
         client.stopReading(() -> provider.register("orders", "10.0.0.1"));
         provider.register("orders", "10.0.0.2");

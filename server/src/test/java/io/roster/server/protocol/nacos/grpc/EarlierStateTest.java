@@ -21,7 +21,7 @@ class EarlierStateTest {
         try (NacosWireServer server = new NacosWireServer(STARTUP_GRACE_MS, earlier)) {
             NacosWireServer.Client consumer = server.client();
             consumer.subscribe("orders", "");
-            consumer.received();
+            consumer.receivedAfterDelay();
             server.client().register("orders", "10.0.0.1");
             assertThat(server.node.node().startupGrace().isOver()).isFalse();
             assertThat(consumer.received()).singleElement().asString().contains("10.0.0.1");
@@ -34,7 +34,7 @@ class EarlierStateTest {
         try (NacosWireServer server = new NacosWireServer(STARTUP_GRACE_MS, earlier)) {
             NacosWireServer.Client consumer = server.client();
             consumer.subscribe("orders", "");
-            consumer.received();
+            consumer.receivedAfterDelay();
             server.client().register("orders", "10.0.0.1");
             assertThat(consumer.received()).isEmpty();
             String query = "{\"serviceName\":\"orders\"}";
@@ -56,7 +56,7 @@ class EarlierStateTest {
             server.client().register("orders", "10.0.0.1");
             NacosWireServer.Client consumer = server.client(version);
             assertThat(consumer.subscribe("orders", "")).contains("10.0.0.1");
-            consumer.received();
+            consumer.receivedAfterDelay();
 
             server.client().register("orders", "10.0.0.2");
 
@@ -71,7 +71,7 @@ class EarlierStateTest {
             NacosWireServer.Client consumer = server.client();
             server.loops.advance(10_000);
             consumer.subscribe("orders", "");
-            consumer.received();
+            consumer.receivedAfterDelay();
 
             server.client().register("orders", "10.0.0.1");
 

@@ -209,6 +209,12 @@ final class NacosWireServer implements AutoCloseable {
             return stream.received();
         }
 
+        /** Lets the delay of a new subscription's first push pass, and returns the same as {@link #received}. */
+        List<String> receivedAfterDelay() {
+            loops.advance(500);
+            return received();
+        }
+
         /** Sends a request and returns the response as {@code type json}. */
         String ask(String type, String json) {
             return ask(NacosPayloads.of(type, json));

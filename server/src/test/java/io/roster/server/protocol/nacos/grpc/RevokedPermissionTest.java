@@ -113,6 +113,15 @@ class RevokedPermissionTest {
     }
 
     @Test
+    void aDelayedFirstPushWithoutPermissionIsNotSent() throws IOException {
+        subscribe(consumer, auditor, "orders");
+        subscribe(consumer, auditor, "stock");
+        annMayReadOnlyStock();
+        server.loops.advance(500);
+        assertThat(lists(consumer)).singleElement().asString().contains("\"name\":\"stock\"");
+    }
+
+    @Test
     void anUnacknowledgedListWithoutPermissionIsNotRepeated() throws IOException {
         subscribes(consumer, auditor, "orders");
         subscribes(consumer, auditor, "stock");
@@ -132,7 +141,7 @@ class RevokedPermissionTest {
         replaceUsers(others().token(auditor, "auditor", "read *"));
         assertThat(lists(consumer)).isEmpty();
         assertThat(subscribe(consumer, auditor, "orders")).contains("10.0.0.");
-        assertThat(lists(consumer)).singleElement().asString().contains("10.0.0.");
+        assertThat(consumer.receivedAfterDelay()).singleElement().asString().contains("10.0.0.");
     }
 
     /** Without this, a mistake of a few seconds in the users file would cut the client off from all later changes. */
@@ -219,7 +228,7 @@ class RevokedPermissionTest {
     /** Subscribes and reads the first list. */
     private static void subscribes(NacosWireServer.Client client, ApiToken token, String service) {
         assertThat(subscribe(client, token, service)).contains("\"resultCode\":200");
-        assertThat(client.received()).hasSize(1);
+        assertThat(client.receivedAfterDelay()).hasSize(1);
     }
 
     private static String subscribe(NacosWireServer.Client client, ApiToken token, String service) {

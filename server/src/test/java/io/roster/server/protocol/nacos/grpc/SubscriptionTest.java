@@ -4,16 +4,23 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.proto.nacos.Payload;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
 import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TrafficSettings;
+import io.roster.server.fixture.TestNode;
 import io.roster.server.outcome.Ack;
+import io.roster.server.push.Deliveries;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
+import io.roster.server.security.AccessControl;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -27,7 +34,9 @@ class SubscriptionTest {
     private static final ServiceName ORDERS = new ServiceName("public", "DEFAULT_GROUP", "orders");
 
     @AutoClose
-    private final NacosWireServer server = new NacosWireServer();
+    private final NacosWireServer server = new NacosWireServer(
+            new TestNode(2, new TrafficSettings(2_500, TrafficSettings.NONE.zones(), TrafficSettings.NONE.addresses())),
+            AccessControl.off());
 
     private final NacosWireServer.Client provider = server.client();
     private final NacosWireServer.Client consumer = server.client();
@@ -55,7 +64,7 @@ class SubscriptionTest {
         NacosWireServer.Client another = server.client();
         consumer.subscribe("orders", "");
         another.subscribe("orders", "");
-        consumer.received();
+        consumer.receivedAfterDelay();
         another.received();
         provider.register("orders", "10.0.0.1");
         assertThat(requestId(consumer.received().get(0)))
@@ -78,13 +87,12 @@ class SubscriptionTest {
     @Test
     void lastRefTimeAlwaysIncreasesEvenIfTheServiceWasRemoved() {
         consumer.subscribe("orders", "");
-        long last = 0;
+        long last = lastRefTime(consumer.receivedAfterDelay().get(0));
         for (int i = 0; i < 50; i++) {
             provider.register("orders", "10.0.0." + i);
-            for (String push : consumer.received()) {
-                assertThat(lastRefTime(push)).isGreaterThan(last);
-                last = lastRefTime(push);
-            }
+            long pushed = lastRefTime(consumer.received().get(0));
+            assertThat(pushed).isGreaterThan(last);
+            last = pushed;
         }
         consumer.ask("SubscribeServiceRequest", "{\"serviceName\":\"orders\",\"subscribe\":false}");
         provider.ask("InstanceRequest", "{\"serviceName\":\"orders\",\"type\":\"deregisterInstance\"}");
@@ -107,7 +115,7 @@ class SubscriptionTest {
         assertThat(subscribed)
                 .isGreaterThan(first)
                 .isLessThanOrEqualTo(server.loops.get(0).wallClockMs());
-        assertThat(lastRefTime(consumer.received().get(0))).isGreaterThanOrEqualTo(subscribed);
+        assertThat(lastRefTime(consumer.receivedAfterDelay().get(0))).isGreaterThan(subscribed);
     }
 
     @ParameterizedTest
@@ -175,21 +183,79 @@ class SubscriptionTest {
     @Test
     void aListIsReceivedWhenTheClientHasAcknowledgedIt() {
         consumer.subscribe("orders", "");
+        consumer.receivedAfterDelay();
         provider.register("orders", "10.0.0.1");
         provider.register("orders", "10.0.0.2");
         CompletableFuture<SubscriberReport> report =
                 server.node.node().propagation().await(ORDERS, 2, 1_000);
         server.loops.advance(100);
         assertThat(report).isNotDone();
-        String id = requestId(
-                pushes(consumer).stream().reduce((first, last) -> last).orElseThrow());
-        consumer.send(
-                "NotifySubscriberResponse",
-                "{\"resultCode\":200,\"errorCode\":0,\"success\":true,\"requestId\":\"" + id + "\"}");
+        acknowledge(pushes(consumer).stream().reduce((first, last) -> last).orElseThrow());
         server.loops.advance(100);
         assertThat(report).isDone();
         assertThat(report.join().isComplete()).isTrue();
         assertThat(report.join().progress().get(0).state()).isEqualTo(SubscriberProgress.State.CONFIRMED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeregistrationWaitsForAPushThatIsHeldBack(boolean isRepeated) {
+        provider.register("orders", "10.0.0.1");
+        if (isRepeated) {
+            consumer.subscribe("orders", "");
+            acknowledge(consumer.receivedAfterDelay().get(0));
+        }
+        consumer.subscribe("orders", "");
+
+        Future<Payload> deregistration = provider.start(
+                NacosPayloads.of("InstanceRequest", "{\"serviceName\":\"orders\",\"type\":\"deregisterInstance\"}"));
+        CompletableFuture<SubscriberReport> early =
+                server.node.node().propagation().await(ORDERS, 2, 100);
+        server.loops.advance(499);
+        assertThat(consumer.received()).isEmpty();
+        assertThat(early.join().progress().get(0).state()).isEqualTo(SubscriberProgress.State.UNCONFIRMED);
+        server.loops.advance(200);
+        assertThat(deregistration).isNotDone();
+
+        String push = consumer.received().get(0);
+        assertThat(push).contains("\"hosts\":[]");
+        acknowledge(push);
+        server.loops.advance(100);
+        assertThat(deregistration).isDone();
+    }
+
+    /** The Go client does not cache an empty list, so it subscribes again with each lookup. */
+    @Test
+    void aClientThatKeepsSubscribingGetsItsPushAfterOneSecond() {
+        for (int i = 0; i < 10; i++) {
+            assertThat(consumer.received()).isEmpty();
+            consumer.subscribe("orders", "");
+            server.loops.advance(100);
+        }
+        assertThat(pushes(consumer)).hasSize(1);
+    }
+
+    /** The diagnosis of a call needs the time at which a subscriber was told that an instance has left. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstPushIsRecordedOnlyIfAnInstanceHasLeftSinceTheResponse(boolean hasLeft) {
+        provider.register("orders", "10.0.0.1");
+        consumer.subscribe("orders", "");
+        if (hasLeft) {
+            provider.register("orders", "10.0.0.2");
+        }
+        assertThat(consumer.receivedAfterDelay()).hasSize(1);
+
+        var deliveries = server.node.node().fanouts().deliveries(Set.of(ORDERS));
+        server.loops.settle();
+
+        assertThat(deliveries.join()).flatMap(Deliveries.OfService::sent).hasSize(hasLeft ? 1 : 0);
+    }
+
+    private void acknowledge(String push) {
+        consumer.send(
+                "NotifySubscriberResponse",
+                "{\"resultCode\":200,\"errorCode\":0,\"success\":true,\"requestId\":\"" + requestId(push) + "\"}");
     }
 
     private String query(boolean healthyOnly) {
