@@ -96,6 +96,7 @@ final class ChurnWorkload implements Workload {
         PropagationTimer propagation = new PropagationTimer(group.wire(), violations, slowPushes(server, plan));
         CheckedSubscribers subscribers = CheckedSubscribers.connect(
                 subscribing, names, streams, subscribersEach, violations, propagation::listenerFor);
+        QuietPeriod.awaitFirstPushes(group.wire());
         return new ChurnTrial(
                 server,
                 group,

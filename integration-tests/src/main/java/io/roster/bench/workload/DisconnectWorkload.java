@@ -80,6 +80,7 @@ final class DisconnectWorkload implements Workload {
                 subscribers,
                 violations,
                 departures::listenerFor);
+        QuietPeriod.awaitFirstPushes(group.wire());
         return new DisconnectTrial(
                 server,
                 group,

@@ -37,5 +37,6 @@ final class InitialSubscribers {
         if (stats.refused() > 0) {
             throw new BenchException(stats.refused() + " subscriptions were refused");
         }
+        QuietPeriod.awaitFirstPushes(group.wire());
     }
 }

@@ -32,6 +32,7 @@ final class SubscribingPublishers {
         }
         requestAll(group, clients, registrations);
         requestAll(group, clients, subscriptions);
+        QuietPeriod.awaitFirstPushes(wire);
     }
 
     /** Sends one request for each client and waits for the replies. */
