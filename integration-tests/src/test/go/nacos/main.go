@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
+	"time"
 )
 
 const group = "DEFAULT_GROUP"
@@ -48,8 +50,12 @@ func main() {
 			return accepted(naming.DeregisterInstance(deregisterParam{ServiceName: service, Ip: "127.0.0.1", Port: number(port),
 				Ephemeral: true}))
 		},
-		"subscribe": func(service, _, _ string) (string, error) {
+		"subscribe": func(service, mode, _ string) (string, error) {
+			var wasCalled atomic.Bool
 			return "", naming.Subscribe(&subscribeParam{ServiceName: service, SubscribeCallback: func(list []received, _ error) {
+				if mode == "slowly" && !wasCalled.Swap(true) {
+					time.Sleep(10 * time.Millisecond)
+				}
 				fmt.Printf("received %s=%s\n", service, text(list, func(each received) (uint64, float64) { return each.Port, each.Weight }))
 			}})
 		},

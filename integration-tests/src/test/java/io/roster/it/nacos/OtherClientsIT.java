@@ -11,17 +11,21 @@ import static io.roster.it.fixture.nacos.OtherClientSteps.watchPython;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import io.roster.it.fixture.DebianProgram;
+import io.roster.it.fixture.Seed;
 import io.roster.it.fixture.TestNetwork;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.MovingCluster;
 import io.roster.it.fixture.nacos.ClientProgram;
 import io.roster.it.fixture.nacos.OtherClient;
 import io.roster.it.fixture.nacos.OtherClientSteps;
+import io.roster.it.fixture.nacos.Race;
 import io.roster.it.fixture.security.Secured;
 import io.roster.it.fixture.server.RosterProcess;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -127,6 +131,42 @@ class OtherClientsIT {
             provider.close();
             consumer.awaitReceived("orders", own);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GO_2_2", "GO_2_3"})
+    void aClientEndsWithTheLastChangeEvenIfItSubscribesDuringIt(OtherClient client) throws Exception {
+        List<ClientProgram> both = programs(
+                List.of(client, client),
+                "127.0.0.1:" + server(RosterProcess.freePorts(), "data").port());
+        ClientProgram consumer = both.get(0);
+        ClientProgram provider = both.get(1);
+        Race race = new Race();
+        List<String> services = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            String service = "s" + i;
+            provider.register(service, 1);
+            if (race.run(() -> consumer.ask("subscribe " + service + " slowly"), () -> provider.register(service, 2))) {
+                services.add(service);
+            }
+        }
+        assertThat(services).isNotEmpty();
+        awaitLists(consumer, services, provider.port + "*2");
+
+        for (String service : services) {
+            provider.register(service, 3);
+            provider.register(service, 4);
+        }
+        awaitLists(consumer, services, provider.port + "*4");
+    }
+
+    private static void awaitLists(ClientProgram consumer, List<String> services, String list) {
+        await().atMost(Timeouts.EVENT)
+                .untilAsserted(() -> assertThat(services)
+                        .as("the services for which %s lacks %s, with the seed %d", consumer.client, list, Seed.VALUE)
+                        .filteredOn(service -> !list.equals(Iterables.getLast(consumer.received(service), ""))
+                                || !list.equals(consumer.ask("list " + service)))
+                        .isEmpty());
     }
 
     @Test
