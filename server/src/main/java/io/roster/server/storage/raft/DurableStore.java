@@ -249,7 +249,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         return applier.state();
     }
 
-    /** See {@link CommandLog#clusterVersion}; 0 while it is not known, and for a log in memory. */
+    /** See {@link CommandLog#clusterVersion}; 0 while it is not known. */
     int clusterVersion() {
         return commands.clusterVersion();
     }

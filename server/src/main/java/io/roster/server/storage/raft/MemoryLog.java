@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
+import io.roster.server.storage.format.FormatVersions;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,6 +35,12 @@ final class MemoryLog implements CommandLog {
     @Override
     public DurableLogView view() {
         return DurableLogView.CLOSED;
+    }
+
+    /** No other server applies these commands. */
+    @Override
+    public int clusterVersion() {
+        return FormatVersions.KNOWN.newest();
     }
 
     @Override
