@@ -58,6 +58,8 @@ record Answer(String status, JsonNode body) {
             form.add(body.textValue());
         } else {
             METRIC.matcher(body.textValue()).results().forEach(metric -> form.add(metric.group(1)));
+            // It appears only after the first garbage collection.
+            form.remove("jvm_memory_pool_allocated_bytes_total");
         }
         return form;
     }
