@@ -3,6 +3,7 @@
 package io.roster.server.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public enum HistoryRule {
 
     /**
      * A version ages from the change that ended it, and a removal from its own time. The limit on the number of versions
-     * spares the one that a rollback restores, unless it allows no earlier version at all.
+     * spares the last two stable contents, which a rollback restores, unless it allows no earlier version at all.
      */
     FROM_END;
 
@@ -37,7 +38,7 @@ public enum HistoryRule {
         Set<Long> undoable = deletion != null && deletion.change().atMs() >= oldestMs
                 ? Set.of(deletion.revision(), entry.deletedRevision())
                 : Set.of();
-        long restorable = this == FROM_END && maxVersions > 1 ? ProtectedVersions.restorable(entry) : 0;
+        Collection<Long> restorable = this == FROM_END && maxVersions > 1 ? lastTwoContents(entry) : Set.of();
         Map<String, ConfigVersion> successors = new HashMap<>();
         for (ConfigVersion version : entry.history()) {
             long sinceMs = version.change().atMs();
@@ -49,7 +50,7 @@ public enum HistoryRule {
                     sinceMs = Math.max(sinceMs, end.change().atMs());
                 }
             }
-            boolean hasRoom = kept.size() < maxVersions || version.revision() == restorable;
+            boolean hasRoom = kept.size() < maxVersions || restorable.contains(version.revision());
             if ((hasRoom && sinceMs >= oldestMs)
                     || (kept.isEmpty() && entry.ownership() != null)
                     || entry.isInForce(version.revision())
@@ -58,5 +59,16 @@ public enum HistoryRule {
             }
         }
         return List.copyOf(kept);
+    }
+
+    /** The newest revision of each. A deleted configuration needs both, because its content may be published again. */
+    private static Collection<Long> lastTwoContents(ConfigEntry entry) {
+        Map<ContentDigest, Long> revisions = new HashMap<>();
+        for (ConfigVersion version : entry.history()) {
+            if (revisions.size() < 2 && version.gray().isEmpty() && !version.isRemoval()) {
+                revisions.putIfAbsent(version.digest(), version.revision());
+            }
+        }
+        return revisions.values();
     }
 }

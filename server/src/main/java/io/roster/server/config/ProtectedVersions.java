@@ -50,7 +50,7 @@ final class ProtectedVersions {
     }
 
     /** The revision of the last stable content that is not in force, or 0. */
-    static long restorable(ConfigEntry entry) {
+    private static long restorable(ConfigEntry entry) {
         ConfigVersion current = entry.current();
         for (ConfigVersion version : entry.history()) {
             if (version.gray().isEmpty()

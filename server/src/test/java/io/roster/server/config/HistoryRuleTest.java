@@ -128,6 +128,20 @@ class HistoryRuleTest {
     }
 
     @Test
+    void deletingAndRepeatingOneContentDoesNotPushOutWhatARollbackRestores() {
+        publish(POOL, "", "older");
+        long good = publish(POOL, "", "good");
+        publish(POOL, "", "bad");
+
+        for (int i = 0; i < 75; i++) {
+            delete("");
+            publish(POOL, "", "bad");
+        }
+
+        assertThat(revisions()).hasSize(101).endsWith(good);
+    }
+
+    @Test
     void aLimitOfOneVersionStillKeepsNoEarlierOne() {
         limits = new HistoryLimits(1, limits.ageMs()).with(HistoryRule.FROM_END);
         publish(POOL, "", "good");
