@@ -167,6 +167,7 @@ class EffectiveCheckTest {
         node.advance(2_000);
         assertThat(node.list("orders")).containsExactly(A + " unhealthy");
         declare(Map.of());
+        assertThat(node.list("orders")).as("before any time has passed").containsExactly(A);
         node.advance(2_000);
         assertThat(node.list("orders")).containsExactly(A);
     }

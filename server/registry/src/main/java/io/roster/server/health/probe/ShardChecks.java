@@ -150,27 +150,29 @@ final class ShardChecks implements CheckListener {
         if (instance == null) {
             return;
         }
-        if (target == null) {
-            if (!instance.check().isSome()) {
-                if (instance.claim().isFailing()) {
-                    // The failure is from an earlier registration or run, which had a check.
-                    loop.execute(() -> clearFailure(shard.checked(service, key)));
-                }
-                return;
+        HealthCheck check = target == null ? instance.check() : target.check(instance);
+        if (!check.isSome()) {
+            if (target != null) {
+                remove(target);
             }
-            target = add(service, key);
-            // Results are not in the Raft log, so a crash or a restore can bring the instance back without its own.
-            target.isUnproven = instance.check().startsUnhealthy()
-                    && instance.claim().instance().isPersistent();
+            if (instance.claim().isFailing()) {
+                // The failure is from an earlier check, registration or run.
+                loop.execute(() -> clearFailure(shard.checked(service, key)));
+            }
+            return;
         }
-        HealthCheck check = target.check(instance);
+        if (target == null) {
+            target = add(service, key);
+            target.check(instance);
+            // Results are not in the Raft log, so a crash or a restore can bring the instance back without its own.
+            target.isUnproven =
+                    check.startsUnhealthy() && instance.claim().instance().isPersistent();
+        }
         if (!check.equals(before)) {
             target.history.clear();
             if (!target.isRunning) {
                 // Checks of instances that were registered together do not begin together.
-                schedule(
-                        target,
-                        check.isSome() && !target.isUnproven ? (long) (random.nextDouble() * check.intervalMs()) : 0);
+                schedule(target, target.isUnproven ? 0 : (long) (random.nextDouble() * check.intervalMs()));
             }
         }
     }
