@@ -113,7 +113,12 @@ final class Features {
             keys.watch(parts.configs.delivery, base.files(), base.access());
         }
         this.dns = DnsPort.of(config, base.node(), base.queries(), base.access());
-        this.health = new HealthRoutes(state, base::logView, group.members(), this::problems);
+        this.health = new HealthRoutes(
+                state,
+                base::logView,
+                group.members(),
+                this::problems,
+                base.access().isOn());
         Migration migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates);
@@ -201,7 +206,7 @@ final class Features {
 
     /** What the main port serves while the server starts. */
     Router whileStarting() {
-        Router router = Router.unavailable(() -> health.notYet(base.access().isOn()));
+        Router router = Router.unavailable(health::notYet);
         all.forEach(each -> each.addHealthRoutes(router));
         return router;
     }

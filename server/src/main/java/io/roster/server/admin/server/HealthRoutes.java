@@ -13,15 +13,21 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.PlainApi;
 import io.roster.server.transport.http.Router;
+import java.io.File;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Liveness and readiness of the server, for platforms and load balancers. Thread: any. */
+/**
+ * Liveness and readiness of the server, for platforms and load balancers. Thread: any.
+ *
+ * @param isSecured whether authentication is on; these responses then name no files, because they need no credentials
+ */
 public record HealthRoutes(
         Supplier<ServerState> state,
         Supplier<DurableLogView> durableLog,
         Members members,
-        Supplier<List<Problem>> problems)
+        Supplier<List<Problem>> problems,
+        boolean isSecured)
         implements Feature {
 
     /**
@@ -68,7 +74,7 @@ public record HealthRoutes(
     private Health health(String status) {
         return new Health(
                 status,
-                durableLog.get().trouble(),
+                durableTrouble(),
                 members.problem(),
                 problems.get().stream()
                         .map(each -> each.kind().label())
@@ -76,15 +82,16 @@ public record HealthRoutes(
                         .toList());
     }
 
-    /**
-     * The error for any other request to a server that starts.
-     *
-     * @param isSecured whether authentication is on; the error then has only the details of the public health checks
-     */
-    public HttpError notYet(boolean isSecured) {
-        String durable =
-                isSecured ? durableLog.get().trouble() : durableLog.get().problem();
-        String reason = members.problem().isEmpty() ? durable : members.problem();
+    private String durableTrouble() {
+        String trouble = durableLog.get().trouble();
+        return isSecured && trouble.contains(File.separator)
+                ? "a file of the durable data cannot be used; roster status shows the cause"
+                : trouble;
+    }
+
+    /** The error for any other request to a server that starts. */
+    public HttpError notYet() {
+        String reason = members.problem().isEmpty() ? durableTrouble() : members.problem();
         return HttpError.of(
                 503,
                 members.isRemoved()

@@ -43,7 +43,7 @@ class ReadinessTest {
                 "/health/ready",
                 PlainApi.INSTANCE,
                 Permission.NONE,
-                new HealthRoutes(state::get, durable::get, Members.NONE, List::of)::ready);
+                new HealthRoutes(state::get, durable::get, Members.NONE, List::of, true)::ready);
         PortConfig port = new PortConfig(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
@@ -65,6 +65,8 @@ class ReadinessTest {
             assertThat(ready(http))
                     .startsWith("HTTP/1.1 200")
                     .endsWith("{\"status\":\"ready\",\"durable\":\"the disk is full\"}");
+            durable.set(DurableLogView.CLOSED.with("the disk of /srv/team a/durable is full", 1));
+            assertThat(ready(http)).contains("roster status shows the cause").doesNotContain("srv", "team");
             durable.set(DurableLogView.CLOSED);
             state.set(ServerState.STOPPING);
             assertThat(ready(http)).startsWith("HTTP/1.1 503").endsWith("{\"status\":\"stopping\"}");
