@@ -106,7 +106,7 @@ public enum Setting {
             "5000",
             ValueType.millis(0, 600_000),
             "Time limit for a graceful shutdown; the process gets at least 5 s. Calls in flight get "
-                    + "three fifths of this value."),
+                    + "three fifths of this value, and open streams one fifth."),
     STARTUP_GRACE(
             Group.LIVENESS,
             "10000",

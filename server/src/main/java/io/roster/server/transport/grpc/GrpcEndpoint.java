@@ -23,6 +23,7 @@ import io.roster.server.transport.netty.TlsContexts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The gRPC port, with the services of all protocols and with health, reflection and channelz. Thread: any. */
 public final class GrpcEndpoint implements Http2Server {
@@ -51,6 +52,7 @@ public final class GrpcEndpoint implements Http2Server {
     /** How soon a health watch reports a change. */
     private static final long HEALTH_REFRESH_MS = 1_000;
 
+    private static final long CLOSE_CHECK_MS = 50;
     private static final int CHANNELZ_PAGE = 100;
     private static final int BACKLOG = 8_192;
 
@@ -61,12 +63,19 @@ public final class GrpcEndpoint implements Http2Server {
     private final ServerChannel listener;
     private final HealthService health;
     private final LibraryCalls reflection;
+    private final LongAdder unaryCalls;
 
-    private GrpcEndpoint(Server server, ServerChannel listener, HealthService health, LibraryCalls reflection) {
+    private GrpcEndpoint(
+            Server server,
+            ServerChannel listener,
+            HealthService health,
+            LibraryCalls reflection,
+            LongAdder unaryCalls) {
         this.server = server;
         this.listener = listener;
         this.health = health;
         this.reflection = reflection;
+        this.unaryCalls = unaryCalls;
     }
 
     /**
@@ -115,11 +124,12 @@ public final class GrpcEndpoint implements Http2Server {
         }
         services.connections().forEach(builder::addTransportFilter);
 
+        LongAdder unaryCalls = new LongAdder();
         for (ProtectedService service : services.all()) {
-            add(builder, access, service, requests);
+            add(builder, access, unaryCalls, service, requests);
         }
         // Health probes have no credentials. Channelz shows the sockets and calls of all clients.
-        add(builder, access, new ProtectedService(health.definition(), Permission.NONE), requests);
+        add(builder, access, unaryCalls, new ProtectedService(health.definition(), Permission.NONE), requests);
         LibraryCalls reflection = new LibraryCalls();
         for (ServerServiceDefinition service : ReflectionServices.definitions()) {
             ServerServiceDefinition ended = ServerInterceptors.intercept(service, reflection);
@@ -128,22 +138,27 @@ public final class GrpcEndpoint implements Http2Server {
                     ended,
                     "bytes of a reflection request",
                     Math.min(requests.maxBytes(), PartialMessageBudget.PUBLIC_BYTES));
-            add(builder, access, new ProtectedService(small, Permission.READ_ANY), requests);
+            add(builder, access, unaryCalls, new ProtectedService(small, Permission.READ_ANY), requests);
         }
         add(
                 builder,
                 access,
+                unaryCalls,
                 new ProtectedService(ChannelzService.newInstance(CHANNELZ_PAGE).bindService(), Permission.OPERATE_ALL),
                 requests);
         Server server = builder.build().start();
         // On each loop, so that a watch gets the status even if another loop does not respond.
         loops.all().forEach(loop -> loop.every(HEALTH_REFRESH_MS, health::refresh));
         loops.all().get(0).every(IDLE_CHECK_MS, () -> fresh.closeIdle(TimeUnit.SECONDS.toNanos(MAX_IDLE_S)));
-        return new GrpcEndpoint(server, listener, health, reflection);
+        return new GrpcEndpoint(server, listener, health, reflection, unaryCalls);
     }
 
     private static void add(
-            NettyServerBuilder builder, AccessControl access, ProtectedService service, RequestLimits requests) {
+            NettyServerBuilder builder,
+            AccessControl access,
+            LongAdder unaryCalls,
+            ProtectedService service,
+            RequestLimits requests) {
         boolean isPublic = service.permission() == Permission.NONE;
         ServerServiceDefinition checked = isPublic && requests.maxBytes() > PartialMessageBudget.PUBLIC_BYTES
                 ? CheckedRequests.of(
@@ -153,7 +168,7 @@ public final class GrpcEndpoint implements Http2Server {
                 : CheckedRequests.of(service.definition(), "max-message-bytes", requests.maxBytes());
         // Services with a permission for each request report authorized calls themselves.
         boolean isAuthorized = !access.isOn() || !(isPublic || service.permission() == Permission.PER_REQUEST);
-        ServerInterceptor limiter = new UnaryCallLimiter(isAuthorized, requests.perSecond());
+        ServerInterceptor limiter = new UnaryCallLimiter(isAuthorized, requests.perSecond(), unaryCalls);
         builder.addService(
                 access.isOn()
                         // The last interceptor is called first.
@@ -196,10 +211,17 @@ public final class GrpcEndpoint implements Http2Server {
         server.shutdown();
     }
 
-    /** Waits for running calls, then ends those that are left. */
+    /**
+     * Waits for running calls, then ends those that are left. Streams get only a third of the time: their clients were
+     * asked to leave before, and one that has vanished or knows no other server never will.
+     */
     public void close(long graceMs) {
         try {
-            if (!server.awaitTermination(graceMs, TimeUnit.MILLISECONDS)) {
+            boolean hasEnded = server.awaitTermination(graceMs / 3, TimeUnit.MILLISECONDS);
+            for (long ms = graceMs / 3; !hasEnded && unaryCalls.sum() > 0 && ms < graceMs; ms += CLOSE_CHECK_MS) {
+                hasEnded = server.awaitTermination(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS);
+            }
+            if (!hasEnded) {
                 server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
             }
         } catch (InterruptedException interruption) {

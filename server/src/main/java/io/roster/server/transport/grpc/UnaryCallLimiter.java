@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the responses of unary calls until the client has read them, and refuses a long response if there is no memory
@@ -21,8 +22,9 @@ import io.roster.server.transport.UnreadResponses;
  *
  * @param callsPerSecond the maximum number of unary calls per second of one connection
  * @param isAuthorized whether a call shows that its client is authorized.
+ * @param running counts the unary calls that have not ended
  */
-record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements ServerInterceptor {
+record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond, LongAdder running) implements ServerInterceptor {
 
     private static final long RETRY_AFTER_MS = 1_000;
 
@@ -52,15 +54,19 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond) implements Ser
             return new ServerCall.Listener<>() {};
         }
         Counted<Q, R> counted = new Counted<>(call, connection);
-        return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
+        ServerCall.Listener<Q> started = next.startCall(counted, headers);
+        running.increment();
+        return new SimpleForwardingServerCallListener<>(started) {
             @Override
             public void onComplete() {
+                running.decrement();
                 counted.release();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
+                running.decrement();
                 counted.release();
                 super.onCancel();
             }
