@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Measures the disk of a data directory. Its capacity is the free space together with the files of the durable data
@@ -45,6 +43,9 @@ final class DataDisk {
     /** Other files must stay for this long, and up to a minute more, before they cost history. */
     private static final int PATIENCE_MINUTES = 5;
 
+    /** Some file systems report freed space late. ZFS does so after its next one or two transaction groups of 5 s. */
+    static final int LATE_SECONDS = 10;
+
     /** What {@link UpgradeBackup} and the saved state leave in the data directory. */
     private static final List<String> UPGRADE_BACKUPS =
             List.of(UpgradeBackup.BACKUP, UpgradeBackup.PREVIOUS, "registry.before-upgrade");
@@ -53,8 +54,9 @@ final class DataDisk {
     private final LongSupplier free;
 
     private volatile long capacity;
-    /** The highest capacity of each of the last minutes, as a ring. */
-    private final AtomicLongArray peaks = new AtomicLongArray(PATIENCE_MINUTES + 1);
+
+    private final RecentPeak ofMinutes = new RecentPeak(PATIENCE_MINUTES);
+    private final RecentPeak ofSeconds = new RecentPeak(LATE_SECONDS);
 
     private long seconds;
     private long countedAtFree = -STEP_BYTES;
@@ -63,7 +65,7 @@ final class DataDisk {
     DataDisk(Path data) {
         this(data, () -> freeIn(data));
         // The other files may have come just before the start.
-        peaks.set(0, data.toFile().getTotalSpace());
+        ofMinutes.add(data.toFile().getTotalSpace());
     }
 
     DataDisk(Path data, LongSupplier free) {
@@ -87,20 +89,30 @@ final class DataDisk {
     }
 
     DiskCapacity capacities() {
-        return new DiskCapacity(
-                capacity(),
-                IntStream.range(0, peaks.length()).mapToLong(peaks::get).reduce(0, Math::max));
+        return new DiskCapacity(capacity(), ofMinutes.highest());
     }
 
     /** Called once a second, by the thread that measures. */
     void onSecond() {
+        ofSeconds.nextPeriod();
         if (++seconds % 60 == 0) {
-            peaks.set(minute(), capacity());
+            ofMinutes.nextPeriod();
         }
     }
 
-    private int minute() {
-        return (int) (seconds / 60 % peaks.length());
+    /** Counts the files again, and returns by how much the capacity was higher in the last seconds. */
+    long recentlyLost() {
+        capacity = ownBytes() + free.getAsLong();
+        ofSeconds.add(capacity());
+        return ofSeconds.highest() - capacity();
+    }
+
+    private long ownBytes() {
+        return sizeOf(DurableStore.directoryIn(data).toFile())
+                + sizeOf(data.resolve(DurableStore.CONTENTS).toFile())
+                + UPGRADE_BACKUPS.stream()
+                        .mapToLong(name -> sizeOf(data.resolve(name).toFile()))
+                        .sum();
     }
 
     /** Updates the capacity, and returns the free space. */
@@ -111,11 +123,7 @@ final class DataDisk {
             capacity = before;
             countedAtFree = -STEP_BYTES;
         } else if (Math.abs(before - countedAtFree) >= STEP_BYTES && startNs - nextCountNs >= 0) {
-            long own = sizeOf(DurableStore.directoryIn(data).toFile())
-                    + sizeOf(data.resolve(DurableStore.CONTENTS).toFile())
-                    + UPGRADE_BACKUPS.stream()
-                            .mapToLong(name -> sizeOf(data.resolve(name).toFile()))
-                            .sum();
+            long own = ownBytes();
             // A file that is written or deleted meanwhile must not make the disk look smaller.
             capacity = own + Math.max(before, free.getAsLong());
             countedAtFree = before;
@@ -123,7 +131,8 @@ final class DataDisk {
         } else {
             capacity = Math.max(capacity(), before);
         }
-        peaks.accumulateAndGet(minute(), capacity(), Math::max);
+        ofMinutes.add(capacity());
+        ofSeconds.add(capacity());
         return before;
     }
 

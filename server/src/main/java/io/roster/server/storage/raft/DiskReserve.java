@@ -45,6 +45,7 @@ final class DiskReserve {
     private static final long TIMEOUT_MS = 30_000;
     private static final long SETTLE_MS = 2_000;
     private static final long POLL_MS = 10;
+    private static final long RECHECK_MS = 100;
 
     /** If the configurations have not changed, a cleanup that has freed too little is repeated after this time. */
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -71,6 +72,9 @@ final class DiskReserve {
     private volatile @Nullable Lane lane;
 
     private volatile String problem = "";
+
+    /** How much data the disks of a quorum hold. They may report freed space late, too. */
+    private final RecentPeak limitOfQuorum = new RecentPeak(DataDisk.LATE_SECONDS);
 
     private long cleanedRevision = -1;
     private long cleanedNs;
@@ -146,7 +150,7 @@ final class DiskReserve {
 
     /** Begins to free space before publishes must wait, also for those that other members write. */
     synchronized void onSecond() {
-        disk.onSecond();
+        countSecond();
         var unused = measure();
         budget.onSecond();
         cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
@@ -164,12 +168,43 @@ final class DiskReserve {
         int idleRounds = 0;
         // The estimate of what a version frees may be too high, so this goes on for as long as it drops something.
         while (historyCanYield(room, bytes) && idleRounds < MAX_IDLE_ROUNDS) {
-            long before = budget.droppable().disk();
-            budget.whileFreeing(bytes - room.here(), () -> cleanUp(bytes));
-            idleRounds = budget.droppable().disk() < before ? 0 : idleRounds + 1;
+            long missing = bytes - room.here() - disk.recentlyLost() / COPIES;
+            if (missing > 0) {
+                long before = budget.droppable().disk();
+                budget.whileFreeing(missing, () -> cleanUp(bytes));
+                idleRounds = budget.droppable().disk() < before ? 0 : idleRounds + 1;
+            } else if (!awaitSecond(bytes)) {
+                break;
+            }
             room = measure();
         }
         return shortage(room, bytes);
+    }
+
+    /**
+     * Waits for space that has only just gone, because the file system may not have reported yet that it is free. After
+     * {@link DataDisk#LATE_SECONDS} of this, the shortage counts as lasting.
+     *
+     * @return false if the server is stopping
+     */
+    private boolean awaitSecond(long bytes) {
+        try {
+            for (long ms = 0; ms < 1_000; ms += RECHECK_MS) {
+                Threads.sleep(RECHECK_MS, "waiting for disk space");
+                if (fits(bytes)) {
+                    return true;
+                }
+            }
+        } catch (IOException stopping) {
+            return false;
+        }
+        countSecond();
+        return true;
+    }
+
+    private void countSecond() {
+        disk.onSecond();
+        limitOfQuorum.nextPeriod();
     }
 
     /** Whether these bytes do not fit, but may without history. A publish that is too large anyway must not erase it. */
@@ -266,10 +301,11 @@ final class DiskReserve {
         List<DiskCapacity> others = open == null ? List.of() : open.otherDiskCapacities();
         DiskCapacity smallest = others.stream().reduce(disk.capacities(), DiskCapacity::min);
         long ofOthers = DataDisk.hardLimit(ofQuorum(others)) - serviceBytes();
-        // History must give way at once where a quorum could no longer write a snapshot.
+        limitOfQuorum.add(ofOthers);
+        // History must give way within seconds where a quorum could no longer write a snapshot.
         budget.onDiskMeasured(new DiskCapacity(
                 DataDisk.softLimit(smallest.now()) - serviceBytes(),
-                Math.min(ofOthers, DataDisk.softLimit(smallest.recent()) - serviceBytes())));
+                Math.min(limitOfQuorum.highest(), DataDisk.softLimit(smallest.recent()) - serviceBytes())));
         long here = (free - unwritten - data - DataDisk.reserve(disk.capacity())) / COPIES;
         long ofQuorum = ofOthers - budget.kept().disk();
         admissible = done + Math.min(here, ofQuorum);

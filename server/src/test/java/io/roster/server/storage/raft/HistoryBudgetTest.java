@@ -22,10 +22,14 @@ import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +52,10 @@ class HistoryBudgetTest {
     private Path folder;
 
     private volatile long diskSize = 1L << 40;
+    private volatile Duration delayOfFreedSpace = Duration.ZERO;
+    private final SortedMap<Long, Long> usedAt = new TreeMap<>();
     private volatile List<Long> otherDisks = List.of();
+    private volatile long recentOtherDisks;
     private @Nullable DurableStore opened;
     private volatile @Nullable CommandLog log;
 
@@ -143,12 +150,50 @@ class HistoryBudgetTest {
         store().configs().contents().close();
         Objects.requireNonNull(log).takeSnapshot();
         diskSize = used() + 8 * MIB;
-        problemsAfter(1);
+        problemsAfter(DataDisk.LATE_SECONDS + 2);
         assertThat(versions("a")).isEqualTo(5);
 
         publish("b", MIB);
 
         assertThat(versions("a")).isBetween(2, 4);
+    }
+
+    /** The publish fits once a file of the log is deleted, but the disk reports that only later. */
+    @Test
+    @Tag("server")
+    void spaceThatIsReportedLateCostsNoHistory() throws IOException {
+        diskSize = 200 * MIB;
+        open(MIB, RatisLog::open);
+        IntStream.range(0, 12).forEach(i -> publish("a", MIB));
+        store().configs().contents().close();
+        Objects.requireNonNull(log).takeSnapshot();
+        problemsAfter(1);
+        delayOfFreedSpace = Duration.ofSeconds(3);
+        Path other = Files.write(folder.resolve("durable/deleted-soon"), new byte[20 * MIB]);
+        diskSize = used() + 8 * MIB;
+        problemsAfter(DataDisk.LATE_SECONDS + 2);
+
+        Files.delete(other);
+        publish("b", 1_000);
+
+        assertThat(versions("a")).isEqualTo(12);
+    }
+
+    @Test
+    void theDisksOfAQuorumCostHistoryOnlyIfTheirShortageLasts() throws IOException {
+        otherDisks = List.of(200L * MIB, 200L * MIB);
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        IntStream.range(0, 12).forEach(i -> publish("a", MIB));
+
+        otherDisks = List.of(20L * MIB, 20L * MIB);
+        recentOtherDisks = 200L * MIB;
+        problemsAfter(2);
+        publish("b", 3);
+        assertThat(versions("a")).isEqualTo(12);
+
+        problemsAfter(DataDisk.LATE_SECONDS);
+        publish("b", 3);
+        assertThat(versions("a")).isLessThan(12);
     }
 
     @Test
@@ -257,7 +302,7 @@ class HistoryBudgetTest {
 
     private void open(long memory, CommandLog.Opener opener) throws IOException {
         opened = new DurableStore(
-                new DataDisk(folder, () -> diskSize - used()),
+                new DataDisk(folder, () -> diskSize - reportedAsUsed()),
                 node.registry(),
                 node.clients(),
                 HistoryLimits.DEFAULT,
@@ -276,6 +321,14 @@ class HistoryBudgetTest {
 
     private DurableStore store() {
         return Objects.requireNonNull(opened);
+    }
+
+    /** Freed space counts as used until the delay of the file system has passed. */
+    private synchronized long reportedAsUsed() {
+        long nowNs = System.nanoTime();
+        usedAt.put(nowNs, used());
+        usedAt.headMap(nowNs - delayOfFreedSpace.toNanos()).clear();
+        return Collections.max(usedAt.values());
     }
 
     private long used() {
@@ -340,7 +393,7 @@ class HistoryBudgetTest {
         @Override
         public List<DiskCapacity> otherDiskCapacities() {
             return otherDisks.stream()
-                    .map(bytes -> new DiskCapacity(bytes, bytes))
+                    .map(bytes -> new DiskCapacity(bytes, recentOtherDisks))
                     .toList();
         }
 
