@@ -134,6 +134,7 @@ class ArchitectureTest {
             "storage.raft.DurableFiles",
             "storage.raft.UnusedLog",
             "storage.raft.UpgradeBackup",
+            "storage.raft.ratis.LogFiles",
             "storage.raft.ratis.LogPreparation",
             "migration.writelog.WriteLog",
             "storage.warmstart.SnapshotFile");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import io.roster.it.fixture.Seed;
 import io.roster.it.fixture.Timeouts;
@@ -87,6 +88,36 @@ class PowerFailureIT {
         failTwice();
     }
 
+    @Test
+    void aMemberThatHasJustReceivedASnapshotStartsAlone() throws Exception {
+        ports.addAll(TestCluster.freePorts(3));
+        clusterPorts.addAll(TestCluster.freePorts(3));
+        start(Map.of());
+        RosterProcess behind = servers.stream()
+                .filter(server -> server.port() == ports.get(2))
+                .findAny()
+                .orElseThrow();
+        behind.openLog().stop();
+        servers.remove(behind);
+        // Ratis shortens the log with the first entry after a snapshot.
+        publish(ports.subList(0, 2), MANY_CONTENTS + FEW_CONTENTS);
+        await().atMost(Timeouts.PROCESS).until(() -> servers.stream().noneMatch(PowerFailureIT::hasFirstSegment));
+        servers.add(RosterProcess.startOn(ports.get(2), DiskImage.ENVIRONMENT, options(2)));
+        // This write makes the member sync its log, and so the renames, but not the content of other files.
+        publish(ports.subList(2, 3), 1);
+
+        DiskImage.cutPower(servers);
+
+        servers.add(RosterProcess.startOn(ports.get(2), DiskImage.ENVIRONMENT, options(2)));
+        assertThat(digest(new ConfigCalls.HttpV1(ports.get(2)).get("large-0"))).isEqualTo(published.get("large-0"));
+    }
+
+    private static boolean hasFirstSegment(RosterProcess server) {
+        return Streams.stream(com.google.common.io.Files.fileTraverser()
+                        .breadthFirst(server.data().resolve("durable").toFile()))
+                .anyMatch(file -> file.getName().startsWith("log_0-"));
+    }
+
     /** A test of the test. The log is created with fsync, so that only later changes can be missing. */
     @Test
     void aServerWithoutFsyncIsFound() throws Exception {
@@ -141,11 +172,11 @@ class PowerFailureIT {
                 };
     }
 
-    private void writeUntilPowerFails(DurableWriters writers, int contents) throws Exception {
+    private void publish(List<Integer> running, int contents) {
         for (int i = 0; i < contents; i++) {
             String name = "large-" + published.size();
             String content = name + "x".repeat(CONTENT_BYTES);
-            ConfigClient server = new ConfigCalls.HttpV1(ports.get(random.nextInt(ports.size())));
+            ConfigClient server = new ConfigCalls.HttpV1(running.get(random.nextInt(running.size())));
             // On a busy machine, a cluster may respond that the client should repeat the request.
             await().atMost(Timeouts.PROCESS)
                     .pollDelay(Duration.ZERO)
@@ -154,6 +185,10 @@ class PowerFailureIT {
                     .untilAsserted(() -> server.publish(name, content));
             published.put(name, digest(content));
         }
+    }
+
+    private void writeUntilPowerFails(DurableWriters writers, int contents) throws Exception {
+        publish(ports, contents);
         writers.start();
         for (int waits = 3 + random.nextInt(5); waits > 0; waits--) {
             writers.awaitAcknowledgement();

@@ -6,20 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.roster.client.RosterClient;
+import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.cluster.ClusterProcesses;
 import io.roster.it.fixture.server.DiskImage;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.reference.Api;
 import io.roster.it.reference.Wait;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that restarts on a full disk serves what it has, and takes writes again when there is room. */
@@ -54,6 +66,33 @@ class FullDiskStartIT {
         });
     }
 
+    /** Empty files take no block. */
+    private static void useUpInodes(RosterProcess server) throws IOException {
+        Path filler = Files.createDirectories(server.data().resolve("filler"));
+        assertThatIOException().isThrownBy(() -> {
+            while (true) {
+                Files.createFile(filler.resolve(UUID.randomUUID().toString().substring(19)));
+            }
+        });
+        assertThat(filler.toFile().getUsableSpace()).isGreaterThan(100 << 20);
+    }
+
+    enum Shortage {
+        BLOCKS,
+        INODES;
+
+        void cause(RosterProcess server) throws IOException {
+            switch (this) {
+                case BLOCKS -> fillCompletely(server);
+                case INODES -> useUpInodes(server);
+            }
+        }
+    }
+
+    private static void free(RosterProcess server) throws IOException {
+        MoreFiles.deleteRecursively(server.data().resolve("filler"), RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+
     private static void assertDiscoveryWorks(RosterProcess server) {
         try (RosterClient client = server.client().build()) {
             client.registerInstance("orders", "127.0.0.9", 1);
@@ -62,13 +101,13 @@ class FullDiskStartIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStandaloneServerStarts(boolean wasKilled) throws Exception {
+    @CsvSource({"BLOCKS, false", "BLOCKS, true", "INODES, false", "INODES, true"})
+    void aStandaloneServerStarts(Shortage shortage, boolean wasKilled) throws Exception {
         int port = RosterProcess.freePorts();
         try (RosterProcess server =
                 RosterProcess.startOn(port, DiskImage.ENVIRONMENT).openLog()) {
             publish(server, "first");
-            fillCompletely(server);
+            shortage.cause(server);
             if (wasKilled) {
                 server.kill();
             } else {
@@ -84,12 +123,71 @@ class FullDiskStartIT {
             assertThatThrownBy(() -> new Api(port).call("Config/Delete", "{" + KEY + "}"))
                     .hasMessageContainingAll("the disk of", "is full");
 
-            Files.delete(server.data().resolve("filler"));
+            free(server);
 
             Wait.untilAsserted("a publish", () -> publish(server, "third"));
             assertThat(content(server)).isEqualTo("third");
             Files.delete(DiskImage.file(server));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClusterWhoseLeaderDiesWhileAllDisksAreFullRecoversWhenThereIsRoom(Shortage shortage) throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, false, DiskImage.ENVIRONMENT)) {
+            publish(cluster.server(0).openLog(), "first");
+            for (int i = 0; i < 3; i++) {
+                RosterProcess member = cluster.server(i);
+                Wait.untilAsserted(
+                        "the content", () -> assertThat(content(member)).isEqualTo("first"));
+                shortage.cause(member);
+            }
+            String leaderName = durableLog(cluster.server(0)).path("leader").asText();
+            int leader = IntStream.range(0, 3)
+                    .filter(i -> leaderName.endsWith(":" + cluster.clusterPort(i)))
+                    .findAny()
+                    .orElseThrow();
+            long term = durableLog(cluster.server(0)).path("term").asLong();
+
+            cluster.kill(leader);
+            RosterProcess follower = cluster.server((leader + 1) % 3);
+            Wait.untilAsserted(
+                    "the problems",
+                    () -> assertThat(Packages.get(follower.port(), "/health/ready"))
+                            .contains("is full", "\"stale\"", "\"log-not-applied\""));
+            cluster.restart(leader);
+
+            assertThat(durableLog(follower).path("term").asLong()).isEqualTo(term);
+            for (int i = 0; i < 3; i++) {
+                RosterProcess member = cluster.server(i);
+                assertThat(content(member)).isEqualTo("first");
+                assertDiscoveryWorks(member);
+                assertThat(votes(member))
+                        .singleElement(InstanceOfAssertFactories.FILE)
+                        .content()
+                        .contains("term=" + term);
+            }
+
+            for (int i = 0; i < 3; i++) {
+                free(cluster.server(i));
+            }
+            for (int i = 0; i < 3; i++) {
+                RosterProcess member = cluster.server(i);
+                Wait.untilAsserted("a publish", () -> publish(member, "second"));
+                assertThat(votes(member)).as("no log was set aside").hasSize(1);
+                Files.delete(DiskImage.file(member));
+            }
+        }
+    }
+
+    private static Stream<File> votes(RosterProcess server) {
+        return Streams.stream(com.google.common.io.Files.fileTraverser()
+                        .breadthFirst(server.data().toFile()))
+                .filter(file -> file.getName().equals("raft-meta"));
+    }
+
+    private static JsonNode durableLog(RosterProcess server) {
+        return new Api(server.port()).call("Operator/ListMembers", "{}").path("durableLog");
     }
 
     /** The small disks of the others make them compact their logs, so that the member needs a snapshot. */

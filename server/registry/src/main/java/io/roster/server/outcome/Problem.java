@@ -19,7 +19,7 @@ public record Problem(Kind kind, String reason, String remedy) {
 
     /** What fails. {@code MemberProblem.Kind} in operator.proto defines each. */
     public enum Kind {
-        RAFT_SNAPSHOT("cannot write Raft snapshots", "free or repair its disk; it tries again by itself"),
+        RAFT_SNAPSHOT("has a problem with its Raft snapshots", "free or repair its disk; it tries again by itself"),
         REGISTRY_SNAPSHOT(
                 "cannot write registry snapshots",
                 "free or repair its disk; restart it only if the directory was unusable at its start"),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
+import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class UpgradeBackup {
         }
         CommandLog opened = opener.open(directory, applier);
         if (isNew) {
-            PrivateFiles.write(openedBy, version.getBytes(StandardCharsets.UTF_8));
+            AtomicFiles.replace(openedBy, draft -> PrivateFiles.write(draft, version.getBytes(StandardCharsets.UTF_8)));
         }
         return opened;
     }

@@ -187,7 +187,8 @@ class ProblemsTest extends Sites {
             site.publish(name, name.repeat(4 << 20));
         }
         site.publish("last", "x");
-        awaitProblem(site, "cannot write Raft snapshots: " + snapshots, "roster_problem{kind=\"raft-snapshot\"}");
+        awaitProblem(
+                site, "has a problem with its Raft snapshots: " + snapshots, "roster_problem{kind=\"raft-snapshot\"}");
 
         Files.delete(snapshots);
         Files.createDirectory(snapshots);

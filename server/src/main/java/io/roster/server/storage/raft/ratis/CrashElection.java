@@ -44,6 +44,7 @@ final class CrashElection {
     private final LogPeers peers;
     private final LogGroup group;
     private final LogHealth health;
+    private final VoteGuard vote;
     private final Executor threads;
     private final AtomicLong lastForcedTerm = new AtomicLong();
     private volatile @Nullable Crash crash;
@@ -52,13 +53,14 @@ final class CrashElection {
     private record Crash(RaftPeerId leader, long term, long lastIndex, long noticedNs) {}
 
     /** @param threads for steps that may wait for the disk */
-    CrashElection(RaftServer server, LogPeers peers, LogGroup group, LogHealth health, Executor threads)
+    CrashElection(RaftServer server, LogPeers peers, LogGroup group, LogHealth health, VoteGuard vote, Executor threads)
             throws IOException {
         this.server = server;
         this.division = server.getDivision(RatisLog.GROUP);
         this.peers = peers;
         this.group = group;
         this.health = health;
+        this.vote = vote;
         this.threads = threads;
     }
 
@@ -150,6 +152,7 @@ final class CrashElection {
         }
         log.info("the Raft leader {} has stopped or crashed; starting an election", group.leader());
         try {
+            vote.checkRoom();
             server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(RaftRpcRequestProto.newBuilder()
                             .setRequestorId(own.leader().toByteString())
@@ -158,8 +161,8 @@ final class CrashElection {
                     .setLeaderLastEntry(
                             TermIndex.valueOf(own.term(), own.lastIndex()).toProto())
                     .build());
-        } catch (IOException closing) {
-            log.debug("no election was started: {}", closing.getMessage());
+        } catch (IOException notNow) {
+            log.debug("no election was started: {}", notNow.getMessage());
         }
     }
 }

@@ -95,6 +95,11 @@ final class DirectoryUse implements Closeable {
         }
     }
 
+    /** Whether this can identify a copy of the log. */
+    static boolean isId(String id) {
+        return id.equals(FIRST_ID) || isRandomId(id);
+    }
+
     static boolean isRandomId(String id) {
         return RANDOM_ID.matcher(id).matches();
     }

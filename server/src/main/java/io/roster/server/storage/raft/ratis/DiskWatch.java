@@ -26,6 +26,8 @@ final class DiskWatch implements AutoCloseable {
     private final Path directory;
     private final RaftLog entries;
     private final @Nullable CommitMark mark;
+    private final VoteGuard vote;
+    private final Runnable checkTerm;
     private final BooleanSupplier isLogUsable;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("roster-durable-disk"));
@@ -42,12 +44,21 @@ final class DiskWatch implements AutoCloseable {
      * Starts the probes.
      *
      * @param mark its regular write shows the fault of an idle disk, too
+     * @param checkTerm runs with each probe, because it may wait for the disk
      * @param isLogUsable a log that has failed would not flush its last entries on any disk
      */
-    DiskWatch(Path directory, RaftLog entries, @Nullable CommitMark mark, BooleanSupplier isLogUsable) {
+    DiskWatch(
+            Path directory,
+            RaftLog entries,
+            @Nullable CommitMark mark,
+            VoteGuard vote,
+            Runnable checkTerm,
+            BooleanSupplier isLogUsable) {
         this.directory = directory;
         this.entries = entries;
         this.mark = mark;
+        this.vote = vote;
+        this.checkTerm = checkTerm;
         this.isLogUsable = isLogUsable;
         var unused = thread.scheduleWithFixedDelay(this::probe, 1, 1, TimeUnit.SECONDS);
     }
@@ -62,7 +73,12 @@ final class DiskWatch implements AutoCloseable {
     }
 
     boolean isFull() {
-        return !shortage.isEmpty();
+        return !shortage().isEmpty();
+    }
+
+    private String shortage() {
+        String ofBytes = shortage;
+        return ofBytes.isEmpty() ? vote.problem() : ofBytes;
     }
 
     /** Why the disk takes no writes; empty if it does. */
@@ -70,7 +86,7 @@ final class DiskWatch implements AutoCloseable {
         if (isHung()) {
             return "the disk of " + directory + " has not completed a write for " + stalledSeconds + " s";
         }
-        return isFull() ? shortage : failure;
+        return isFull() ? shortage() : failure;
     }
 
     /** Checks that an entry can be written now. */
@@ -89,6 +105,7 @@ final class DiskWatch implements AutoCloseable {
 
     private void probe() {
         shortage = DiskSpace.shortage(directory);
+        checkTerm.run();
         if (mark != null && ++probes % PROBES_PER_SYNC == 0) {
             failure = mark.force();
         }

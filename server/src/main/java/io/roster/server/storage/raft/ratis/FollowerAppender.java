@@ -3,22 +3,21 @@
 package io.roster.server.storage.raft.ratis;
 
 import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -26,6 +25,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,7 +45,14 @@ final class FollowerAppender extends LogAppenderBase {
 
     private static final long WATCH_MS = 250;
 
+    /** Shorter than the time between heartbeats, so that the follower does not miss its leader. */
+    private static final long TRANSFER_RETRY_MS = 400;
+
+    private static final long RESTART_MS = 1_000;
+
     private final LogPeers peers;
+    private final LogMachine machine;
+    private final long term;
 
     private final Semaphore wakeUps = new Semaphore(0);
     private final CommitNotices notices = new CommitNotices();
@@ -56,9 +63,12 @@ final class FollowerAppender extends LogAppenderBase {
     /** The commit index in the last call that the follower has accepted. */
     private long acceptedCommit = RaftLog.INVALID_LOG_INDEX;
 
-    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, LogPeers peers) {
+    FollowerAppender(
+            RaftServer.Division server, LeaderState leader, FollowerInfo follower, LogPeers peers, LogMachine machine) {
         super(server, leader, follower);
         this.peers = peers;
+        this.machine = machine;
+        this.term = server.getInfo().getCurrentTerm();
     }
 
     @Override
@@ -135,6 +145,11 @@ final class FollowerAppender extends LogAppenderBase {
                 log.debug("cannot replicate the Raft log to {}: {}", member(), failure.getMessage());
             }
             isProbing = true;
+            if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+                // Despite its name, this only makes Ratis check the progress of a join, and end one that has stalled.
+                // By itself it does so only while it has no events, and each heartbeat of another follower is one.
+                getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+            }
             Thread.sleep(RETRY_MS);
         }
     }
@@ -172,7 +187,10 @@ final class FollowerAppender extends LogAppenderBase {
         // The commit indexes of all members would be most of a small call, and no follower needs them.
         AppendEntriesReplyProto reply = getServerRpc()
                 .appendEntries(request.toBuilder().clearCommitInfos().build());
-        getFollower().updateLastRpcResponseTime();
+        // A new member that answers probes but takes no data must not block other changes of the group.
+        if (!(isProbing && isJoining())) {
+            getFollower().updateLastRpcResponseTime();
+        }
         notices.onAnswered();
         switch (reply.getResult()) {
             case SUCCESS -> onAccepted(request, reply.getNextIndex());
@@ -227,29 +245,67 @@ final class FollowerAppender extends LogAppenderBase {
         follower.setNextIndex(getNextIndexForInconsistency(firstSent, firstMissing));
     }
 
-    private void install(SnapshotInfo snapshot) throws IOException {
+    private void install(SnapshotInfo snapshot) throws IOException, InterruptedException {
         try {
-            for (InstallSnapshotRequestProto part :
-                    newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
-                install(part);
-            }
-        } catch (IllegalStateException unreadable) {
-            // Newer snapshots may have replaced the file.
-            throw new IOException(unreadable);
+            new SnapshotSender(this, machine).send(snapshot);
+        } catch (IOException failure) {
+            Thread.sleep(TRANSFER_RETRY_MS);
+            throw failure;
         }
         getFollower().setSnapshotIndex(snapshot.getIndex());
     }
 
-    private void install(InstallSnapshotRequestProto part) throws IOException {
-        getFollower().updateLastRpcSendTime(false);
-        InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(part);
-        getFollower().updateLastRpcResponseTime();
-        if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
-            onFollowerTerm(reply.getTerm());
+    /**
+     * When a new member fails to join, Ratis stops the appenders of all followers that it has not marked as caught up.
+     * Those include each non-voting member that has joined under this leader, which would get no more entries.
+     */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
+        if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+            var unused = stopped.thenRunAsync(this::restartWhenConnected, Threads.oneEach("roster-durable-group"));
         }
-        if (!reply.getServerReply().getSuccess()) {
-            throw new IOException("the snapshot was rejected: " + reply.getResult());
+        return stopped;
+    }
+
+    /** While a follower is silent, its appender would make each further join fail. */
+    private void restartWhenConnected() {
+        if (!isMissed()) {
+            return;
         }
+        var unused = LogStatuses.ask(peers, List.of(member()), answers -> true)
+                .thenAcceptAsync(
+                        answers -> {
+                            if (answers.values().stream().anyMatch(LogStatus::getHasLog)) {
+                                restartIfMissed();
+                            } else {
+                                restartWhenConnected();
+                            }
+                        },
+                        CompletableFuture.delayedExecutor(
+                                RESTART_MS, TimeUnit.MILLISECONDS, Threads.oneEach("roster-durable-group")));
+    }
+
+    private void restartIfMissed() {
+        // Ratis changes its appenders under this lock.
+        synchronized (getServer()) {
+            if (isMissed()) {
+                getLeaderState().restart(this);
+            }
+        }
+    }
+
+    /** Whether the follower belongs to the group of this leader, which has no appender for it. */
+    private boolean isMissed() {
+        DivisionInfo info = getServer().getInfo();
+        return info.isAlive()
+                && info.isLeader()
+                && info.getCurrentTerm() == term
+                && getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        != null
+                && info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                        .noneMatch(each ->
+                                each.getId().getId().equals(getFollowerId().toByteString()));
     }
 
     private String member() {

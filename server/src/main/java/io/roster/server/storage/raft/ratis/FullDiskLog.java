@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.DurableLogView;
@@ -10,6 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -21,15 +25,28 @@ final class FullDiskLog implements CommandLog {
     private final DirectoryUse use;
     private final boolean isShared;
 
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("roster-durable-disk"));
+
+    /** Written by that thread, because the check may wait for the disk. */
+    private volatile String shortage;
+
     private FullDiskLog(DirectoryUse use, boolean isShared) {
         this.use = use;
         this.isShared = isShared;
+        this.shortage = shortage(use.directory());
+        var unused = thread.scheduleWithFixedDelay(() -> shortage = shortage(use.directory()), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private static String shortage(Path directory) {
+        String ofBytes = DiskSpace.shortage(directory);
+        return ofBytes.isEmpty() ? DiskSpace.whyNoNewFiles(directory) : ofBytes;
     }
 
     /** Throws if the directory has a log that can be read, but no room to write. */
     static void rejectIfFull(Path directory, LogPeers peers) throws DiskFullException {
-        String shortage = DiskSpace.shortage(directory);
-        if (!shortage.isEmpty() && Files.exists(directory.resolve(ROLE_FILE))) {
+        String shortage = Files.exists(directory.resolve(ROLE_FILE)) ? shortage(directory) : "";
+        if (!shortage.isEmpty()) {
             throw new DiskFullException(shortage, (same, applier) -> open(same, applier, peers.canGrow()));
         }
     }
@@ -42,8 +59,8 @@ final class FullDiskLog implements CommandLog {
             if (isShared) {
                 try (CommitMark mark = new CommitMark(directory)) {
                     last = mark.savedIndex()
-                            .orElseThrow(() -> new IOException(
-                                    DiskSpace.shortage(directory) + ", and " + CommitMark.FILE + " is lost"));
+                            .orElseThrow(() ->
+                                    new IOException(shortage(directory) + ", and " + CommitMark.FILE + " is lost"));
                 }
             }
             new LogFiles(directory).read(applier, false, last);
@@ -55,10 +72,10 @@ final class FullDiskLog implements CommandLog {
     }
 
     private String problem() {
-        String shortage = DiskSpace.shortage(use.directory());
-        return shortage.isEmpty()
+        String present = shortage;
+        return present.isEmpty()
                 ? "the disk of " + use.directory() + " was full, and the Raft log is not open yet"
-                : shortage;
+                : present;
     }
 
     @Override
@@ -100,11 +117,12 @@ final class FullDiskLog implements CommandLog {
 
     @Override
     public boolean awaitsRepair() {
-        return !DiskSpace.shortage(use.directory()).isEmpty();
+        return !shortage.isEmpty();
     }
 
     @Override
     public void close() throws IOException {
+        thread.shutdownNow();
         use.close();
     }
 }

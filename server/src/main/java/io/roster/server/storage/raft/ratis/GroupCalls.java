@@ -39,6 +39,8 @@ final class GroupCalls implements LogPeers.Handler {
     private final LeaderTransfers transfers;
     private final Withdrawal withdrawal;
     private final DiskWatch disk;
+    private final VoteGuard vote;
+    private final SnapshotReceiver snapshots;
     private final Executor threads;
 
     /** Taken while a call of a leader is being written. */
@@ -61,6 +63,8 @@ final class GroupCalls implements LogPeers.Handler {
             LeaderTransfers transfers,
             Withdrawal withdrawal,
             DiskWatch disk,
+            VoteGuard vote,
+            SnapshotReceiver snapshots,
             Executor threads) {
         this.server = server;
         this.group = group;
@@ -75,6 +79,8 @@ final class GroupCalls implements LogPeers.Handler {
         this.transfers = transfers;
         this.withdrawal = withdrawal;
         this.disk = disk;
+        this.vote = vote;
+        this.snapshots = snapshots;
         this.threads = threads;
     }
 
@@ -137,6 +143,7 @@ final class GroupCalls implements LogPeers.Handler {
                 raft(() -> {
                     RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes(call.getVote()));
                     checkHeader(call, request.getServerRequest());
+                    vote.checkRoom();
                     return CompletableFuture.completedFuture(server.requestVote(request));
                 });
             case APPEND ->
@@ -145,20 +152,26 @@ final class GroupCalls implements LogPeers.Handler {
                     checkHeader(call, request.getServerRequest());
                     machine.check(request.getEntriesList());
                     AppendEntriesRequestProto receivable = promotion.receivable(request);
-                    return write(() -> server.appendEntriesAsync(receivable));
+                    return write(request.getLeaderTerm(), () -> {
+                        snapshots.onAppend(request.getLeaderTerm());
+                        return server.appendEntriesAsync(receivable);
+                    });
                 });
             case SNAPSHOT ->
                 raft(() -> {
                     InstallSnapshotRequestProto request =
                             InstallSnapshotRequestProto.parseFrom(bytes(call.getSnapshot()));
                     checkHeader(call, request.getServerRequest());
-                    return write(() -> CompletableFuture.completedFuture(server.installSnapshot(request)));
+                    return write(
+                            request.getLeaderTerm(),
+                            () -> CompletableFuture.completedFuture(snapshots.receive(request)));
                 });
             case ELECT ->
                 raft(() -> {
                     StartLeaderElectionRequestProto request =
                             StartLeaderElectionRequestProto.parseFrom(bytes(call.getElect()));
                     checkHeader(call, request.getServerRequest());
+                    vote.checkRoom();
                     return CompletableFuture.completedFuture(server.startLeaderElection(request));
                 });
             case BODY_NOT_SET -> CompletableFuture.failedFuture(new IOException("the call has no body"));
@@ -189,7 +202,8 @@ final class GroupCalls implements LogPeers.Handler {
      * Runs a call of a leader, or refuses it while another one runs. A leader makes one call at a time, but the network
      * can deliver late ones together with it, and Ratis cannot write two at once.
      */
-    private <T extends MessageLite> CompletableFuture<T> write(RaftCall<T> call) throws IOException {
+    private <T extends MessageLite> CompletableFuture<T> write(long leaderTerm, RaftCall<T> call) throws IOException {
+        vote.beforeCallOfLeader(server.getDivision(RatisLog.GROUP), leaderTerm);
         health.onLeader();
         if (!writing.tryAcquire()) {
             throw new IOException("an earlier call is still being written");
@@ -212,7 +226,12 @@ final class GroupCalls implements LogPeers.Handler {
                 .thenComposeAsync(
                         call -> {
                             try {
-                                return call.run();
+                                // A log of an earlier release has no copy of its vote yet.
+                                vote.confirm(server.getDivision(RatisLog.GROUP));
+                                CompletableFuture<T> answer = call.run();
+                                // Ratis has already changed its term and vote, also if its answer comes later.
+                                vote.confirm(server.getDivision(RatisLog.GROUP));
+                                return answer;
                             } catch (IOException refused) {
                                 return CompletableFuture.<T>failedFuture(refused);
                             }

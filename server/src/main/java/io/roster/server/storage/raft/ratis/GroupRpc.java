@@ -47,7 +47,9 @@ final class GroupRpc implements RaftServerRpc {
 
     private static final String FACTORY = "roster.factory";
 
+    private final RaftServer server;
     private final LogPeers peers;
+    private final VoteGuard vote;
 
     /** See {@link Withdrawal}. */
     private final AtomicBoolean isWithdrawn;
@@ -55,7 +57,9 @@ final class GroupRpc implements RaftServerRpc {
     /** The names of the servers by the ids of their copies of the log. */
     private final ConcurrentMap<RaftPeerId, String> members = new ConcurrentHashMap<>();
 
-    private GroupRpc(LogPeers peers, AtomicBoolean isWithdrawn) {
+    private GroupRpc(RaftServer server, LogPeers peers, AtomicBoolean isWithdrawn, VoteGuard vote) {
+        this.server = server;
+        this.vote = vote;
         this.isWithdrawn = isWithdrawn;
         this.peers = peers;
     }
@@ -74,7 +78,8 @@ final class GroupRpc implements RaftServerRpc {
         }
     }
 
-    private record Factory(LogPeers peers, AtomicBoolean isWithdrawn) implements ServerFactory {
+    private record Factory(LogPeers peers, AtomicBoolean isWithdrawn, VoteGuard vote, LogMachine machine)
+            implements ServerFactory {
 
         @Override
         public RpcType getRpcType() {
@@ -83,18 +88,18 @@ final class GroupRpc implements RaftServerRpc {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new GroupRpc(peers, isWithdrawn);
+            return new GroupRpc(server, peers, isWithdrawn, vote);
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            return new FollowerAppender(server, state, follower, peers);
+            return new FollowerAppender(server, state, follower, peers, machine);
         }
     }
 
-    static Parameters parameters(LogPeers peers, AtomicBoolean isWithdrawn) {
+    static Parameters parameters(LogPeers peers, AtomicBoolean isWithdrawn, VoteGuard vote, LogMachine machine) {
         Parameters parameters = new Parameters();
-        parameters.put(FACTORY, new Factory(peers, isWithdrawn), Factory.class);
+        parameters.put(FACTORY, new Factory(peers, isWithdrawn, vote, machine), Factory.class);
         return parameters;
     }
 
@@ -123,10 +128,14 @@ final class GroupRpc implements RaftServerRpc {
     }
 
     @Override
-    public void handleException(RaftPeerId server, Exception failure, boolean reconnect) {}
+    public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        if (request.getPreVote()) {
+            // Without the others' consent, Ratis does not begin a new term.
+            vote.checkRoom();
+        }
         return RequestVoteReplyProto.parseFrom(call(
                 request.getServerRequest(), LogCall.newBuilder().setVote(bytes(request.toByteString())), TIMEOUT_MS));
     }
@@ -174,6 +183,7 @@ final class GroupRpc implements RaftServerRpc {
             throw new IOException("server " + id + " at " + member
                     + " is not a member of the cluster (expected: one of " + peers.others() + ")");
         }
+        vote.confirm(server.getDivision(RatisLog.GROUP));
         return Threads.await(peers.call(member, call.build(), timeoutMs), "calling " + member)
                 .getRaft()
                 .toByteArray();

@@ -13,6 +13,7 @@ import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,6 +43,9 @@ final class LogFiles {
     /** Ratis keeps a checksum file next to each snapshot, which also shows that there was one. */
     private static final String CHECKSUM = ".md5";
 
+    /** The directory of the snapshots. */
+    static final String SNAPSHOTS = "sm";
+
     private final Path directory;
     private final Path current;
     private final Path snapshots;
@@ -66,11 +70,25 @@ final class LogFiles {
 
     /** An object serves one call of {@link #prepare}, {@link #read} or {@link #dropSnapshotsBefore}. */
     LogFiles(Path directory) throws IOException {
-        Path group = directory.resolve(RatisLog.GROUP.getUuid().toString());
+        Path group = groupIn(directory);
         this.directory = directory;
         this.current = group.resolve("current");
-        this.snapshots = group.resolve("sm");
-        this.metadata = new LogMetadata(directory, current);
+        this.snapshots = group.resolve(SNAPSHOTS);
+        this.metadata = new LogMetadata(directory);
+    }
+
+    /** Ratis's own directory. */
+    static Path groupIn(Path directory) {
+        return directory.resolve(RatisLog.GROUP.getUuid().toString());
+    }
+
+    /** Where Ratis receives the snapshots of a leader. */
+    static Path receivedIn(Path directory) {
+        return groupIn(directory).resolve("tmp");
+    }
+
+    static boolean isSnapshot(Path file) {
+        return SNAPSHOT.matcher(String.valueOf(file.getFileName())).matches();
     }
 
     /**
@@ -94,6 +112,7 @@ final class LogFiles {
      */
     @Nullable
     Path prepare() throws IOException {
+        endInstallation();
         Path snapshot = findSnapshot(file -> {});
         List<Numbered> segments = list(current, SEGMENT);
         readSegments(segments, null);
@@ -106,6 +125,7 @@ final class LogFiles {
         if (last() >= 0) {
             metadata.repair(intactSnapshot);
         }
+        metadata.repairVote(last() >= 0);
         problems.forEach(problem -> log.warn("{}; the other files of the Raft log replace it", problem));
         for (Path file : replaced) {
             Files.deleteIfExists(file);
@@ -120,9 +140,28 @@ final class LogFiles {
         }
         dropDamagedChecksums();
         Leftovers.delete(snapshots, "*.tmp");
-        // Ratis receives the snapshots of a leader there.
-        Leftovers.delete(snapshots.resolveSibling("tmp"), "*");
+        Leftovers.delete(receivedIn(directory), "*");
         return snapshot;
+    }
+
+    /**
+     * Ratis installs a received snapshot in three steps: it renames the old directory, renames the new one, and deletes
+     * the old one. After a crash between them, this returns to the old one or deletes it.
+     */
+    private void endInstallation() throws IOException {
+        Path group = groupIn(directory);
+        if (!Files.isDirectory(group)) {
+            return;
+        }
+        try (DirectoryStream<Path> renamed = Files.newDirectoryStream(group, SNAPSHOTS + ".tmp*")) {
+            for (Path old : renamed) {
+                if (Files.exists(snapshots)) {
+                    Leftovers.delete(old);
+                } else {
+                    Files.move(old, snapshots);
+                }
+            }
+        }
     }
 
     /** Deletes the snapshots before an index that a later, intact one replaces. They only help if that gets damaged. */

@@ -4,18 +4,23 @@ package io.roster.server.storage.raft.ratis;
 
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
+import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.text.Loggers;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -49,11 +54,20 @@ final class LogMachine extends BaseStateMachine {
 
     private static final long MAX_RETRY_MS = 300_000;
 
+    private final Path directory;
     private final CommandLog.Applier applier;
     private final @Nullable CommitMark mark;
     private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final AtomicLong bytesSinceSnapshot = new AtomicLong();
+
+    /** Ratis's storage would keep the size and checksum of a damaged file that is written again for the same entry. */
+    private final AtomicReference<@Nullable SingleFileSnapshotInfo> latest = new AtomicReference<>();
+
+    /** Held while the data and its index change, so that another thread can take a snapshot of both. */
+    private final Object applying = new Object();
+
+    private final SnapshotDamage damage = new SnapshotDamage();
     private volatile long snapshotBytes;
     private volatile boolean isSnapshotDue;
 
@@ -76,7 +90,8 @@ final class LogMachine extends BaseStateMachine {
     private final CompletableFuture<IOException> failed = new CompletableFuture<>();
 
     /** @param mark null on a standalone server, which commits its whole log when it starts */
-    LogMachine(CommandLog.Applier applier, @Nullable CommitMark mark) {
+    LogMachine(Path directory, CommandLog.Applier applier, @Nullable CommitMark mark) {
+        this.directory = directory;
         this.mark = mark;
         this.applier = applier;
     }
@@ -124,9 +139,9 @@ final class LogMachine extends BaseStateMachine {
         return isNeeded;
     }
 
-    /** Why the last snapshot has failed; empty if it has not. */
-    String snapshotProblem() {
-        return snapshotProblem;
+    /** A failed snapshot, and one that was found damaged. */
+    Stream<Problem> snapshotProblems() {
+        return Stream.concat(Problem.Kind.RAFT_SNAPSHOT.because(snapshotProblem), damage.problems());
     }
 
     /** The size of the last snapshot and of the commands since then. */
@@ -162,13 +177,37 @@ final class LogMachine extends BaseStateMachine {
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo latest = storage.loadLatestSnapshot();
-        if (latest != null) {
-            applier.load(latest.getFile().getPath(), latest.getIndex());
+        SingleFileSnapshotInfo found = storage.loadLatestSnapshot();
+        if (found != null) {
+            applier.load(found.getFile().getPath(), found.getIndex());
             snapshotProblem = "";
-            snapshotBytes = latest.getFile().getFileSize();
-            digests.restart(latest.getIndex(), applier.digest());
-            setLastAppliedTermIndex(latest.getTermIndex());
+            use(found);
+            digests.restart(found.getIndex(), applier.digest());
+            setLastAppliedTermIndex(found.getTermIndex());
+        }
+    }
+
+    private void use(SingleFileSnapshotInfo snapshot) {
+        snapshotBytes = snapshot.getFile().getFileSize();
+        latest.updateAndGet(before -> before == null || before.getIndex() <= snapshot.getIndex() ? snapshot : before);
+    }
+
+    /** Reads a snapshot before a follower installs it. If it is damaged, this fails and a new one is written. */
+    void checkSnapshot(SnapshotInfo snapshot) throws IOException {
+        damage.check(snapshot, () -> snapshot.equals(latest.get()));
+        rejectIfDamaged(snapshot);
+    }
+
+    /** Fails if a check has found this snapshot damaged, and asks for a new one. */
+    void rejectIfDamaged(SnapshotInfo snapshot) throws IOException {
+        if (damage.isIn(snapshot)) {
+            // Ratis would ignore a request if no entry has followed the snapshot.
+            synchronized (applying) {
+                if (!isClosing && failure() == null && !isRetryPlanned.get() && snapshot.equals(latest.get())) {
+                    beginSnapshot();
+                }
+            }
+            throw new IOException("the snapshot is damaged, and a new one is being written");
         }
     }
 
@@ -182,7 +221,9 @@ final class LogMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         try {
-            load();
+            synchronized (applying) {
+                load();
+            }
         } catch (IOException unreadable) {
             // Ratis would try it again and again without a pause.
             fail(unreadable);
@@ -199,15 +240,29 @@ final class LogMachine extends BaseStateMachine {
         return storage;
     }
 
-    /** Ratis asks several times for each entry. Without a snapshot, its storage lists the directory each time. */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        return snapshotBytes == 0 ? null : storage.getLatestSnapshot();
+        return latest.get();
+    }
+
+    /** Ratis has saved a group, and only logs it if that fails. The log must still have the entry when it is rebuilt. */
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto group) {
+        try {
+            if (new LogMetadata(directory).savedIndex() < index) {
+                throw new IOException("the members of the Raft log were not saved");
+            }
+        } catch (IOException unsaved) {
+            notifyLogFailed(unsaved, null);
+        }
     }
 
     /** An entry of Ratis itself was applied. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        if (mark != null) {
+            mark.advance(term, index);
+        }
         super.notifyTermIndexUpdated(term, index);
         digests.onApplied(index);
     }
@@ -218,7 +273,8 @@ final class LogMachine extends BaseStateMachine {
         fail(new IOException("a write to the disk failed: " + cause.getMessage(), cause));
     }
 
-    private void fail(IOException reason) {
+    /** Makes the log unusable until it is opened again. */
+    void fail(IOException reason) {
         if (failed.complete(reason)) {
             log.error("durable changes are no longer applied on this server: {}", reason.getMessage());
         }
@@ -235,16 +291,18 @@ final class LogMachine extends BaseStateMachine {
         if (mark != null) {
             mark.advance(transaction.getLogEntry().getTerm(), index);
         }
-        try {
-            ByteString entry = transaction.getStateMachineLogEntry().getLogData();
-            CompletableFuture<?> visible = LogEntries.apply(applier, index, entry);
-            digests.add(index, applier.digest());
-            bytesSinceSnapshot.addAndGet(entry.size() + BYTES_PER_COMMAND);
-            updateLastAppliedTermIndex(transaction.getLogEntry().getTerm(), index);
-            return visible.thenApply(unused -> Message.EMPTY);
-        } catch (IOException unreadable) {
-            fail(unreadable);
-            return CompletableFuture.failedFuture(unreadable);
+        synchronized (applying) {
+            try {
+                ByteString entry = transaction.getStateMachineLogEntry().getLogData();
+                CompletableFuture<?> visible = LogEntries.apply(applier, index, entry);
+                digests.add(index, applier.digest());
+                bytesSinceSnapshot.addAndGet(entry.size() + BYTES_PER_COMMAND);
+                updateLastAppliedTermIndex(transaction.getLogEntry().getTerm(), index);
+                return visible.thenApply(unused -> Message.EMPTY);
+            } catch (IOException unreadable) {
+                fail(unreadable);
+                return CompletableFuture.failedFuture(unreadable);
+            }
         }
     }
 
@@ -260,18 +318,26 @@ final class LogMachine extends BaseStateMachine {
             // The snapshot would replace a command that another version of the server can read.
             throw reason;
         }
-        TermIndex last = getLastAppliedTermIndex();
         if (isClosing) {
             awaitSnapshot();
-            write(applier.snapshot(), last);
-        } else if (isSnapshotDue && writing.isDone()) {
-            isSnapshotDue = false;
-            CommandLog.Snapshot snapshot = applier.snapshot();
-            writing = CompletableFuture.runAsync(
-                    () -> writeLater(snapshot, last), Threads.oneEach("roster-durable-snapshot"));
+            write(applier.snapshot(), getLastAppliedTermIndex());
+        } else if (isSnapshotDue) {
+            beginSnapshot();
         }
-        SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
+        SingleFileSnapshotInfo newest = latest.get();
         return newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex();
+    }
+
+    private void beginSnapshot() {
+        synchronized (applying) {
+            if (writing.isDone()) {
+                isSnapshotDue = false;
+                TermIndex last = getLastAppliedTermIndex();
+                CommandLog.Snapshot snapshot = applier.snapshot();
+                writing = CompletableFuture.runAsync(
+                        () -> writeLater(snapshot, last), Threads.oneEach("roster-durable-snapshot"));
+            }
+        }
     }
 
     private void writeLater(CommandLog.Snapshot snapshot, TermIndex last) {
@@ -309,8 +375,7 @@ final class LogMachine extends BaseStateMachine {
     private void write(CommandLog.Snapshot snapshot, TermIndex last) throws IOException {
         File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
         snapshot.writeTo(file.toPath());
-        snapshotBytes = file.length();
         MD5Hash md5 = SnapshotChecksum.save(file);
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), md5), last));
+        use(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), md5), last));
     }
 }

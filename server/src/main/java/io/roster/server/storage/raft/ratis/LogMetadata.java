@@ -11,8 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -27,9 +25,6 @@ final class LogMetadata {
 
     private static final Logger log = Loggers.of(LogMetadata.class);
 
-    /** A properties file, without its comments and with sorted lines. */
-    private static final Pattern VOTE = Pattern.compile("term=(\\d{1,18}) votedFor=(.*)");
-
     private final Path directory;
     private final Path groupFile;
     private final Path voteFile;
@@ -43,7 +38,8 @@ final class LogMetadata {
     private long term;
 
     /** Reads the saved group. A running server saves it after its entry, so create this before reading entries. */
-    LogMetadata(Path directory, Path current) throws IOException {
+    LogMetadata(Path directory) throws IOException {
+        Path current = LogFiles.groupIn(directory).resolve("current");
         this.directory = directory;
         this.groupFile = current.resolve("raft-meta.conf");
         this.voteFile = current.resolve("raft-meta");
@@ -54,7 +50,7 @@ final class LogMetadata {
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(bytes);
             List<String> voters = voters(entry);
-            return !voters.isEmpty() && voters.stream().allMatch(LogMetadata::isId) ? entry : null;
+            return !voters.isEmpty() && voters.stream().allMatch(DirectoryUse::isId) ? entry : null;
         } catch (InvalidProtocolBufferException damaged) {
             return null;
         }
@@ -64,10 +60,6 @@ final class LogMetadata {
         return group.getConfigurationEntry().getPeersList().stream()
                 .map(peer -> peer.getId().toStringUtf8())
                 .toList();
-    }
-
-    private static boolean isId(String id) {
-        return id.equals(DirectoryUse.FIRST_ID) || DirectoryUse.isRandomId(id);
     }
 
     void onSegment(LogSegment segment) {
@@ -115,17 +107,12 @@ final class LogMetadata {
             repairGroup(snapshot);
         }
         repairId();
-        if (!hasVote()) {
-            // A member that has forgotten its vote could vote twice in one term.
-            requireOnlyCopy(voteFile);
-            DirectoryUse.write(voteFile, "term=" + Math.max(term, newest().getTerm()) + "\nvotedFor=\n");
-            logRebuilt(voteFile);
-        }
     }
 
     private void repairGroup(long snapshot) throws IOException {
-        // An entry after the snapshot may not be committed, unless there is no other copy.
-        Map.Entry<Long, LogEntryProto> committed = isOnlyCopy() ? groups.lastEntry() : groups.floorEntry(snapshot);
+        // A later entry may not be committed, unless there is no other copy.
+        Map.Entry<Long, LogEntryProto> committed =
+                isOnlyCopy() ? groups.lastEntry() : groups.floorEntry(Math.max(snapshot, markedIndex()));
         if (committed != null) {
             PrivateFiles.write(groupFile, committed.getValue().toByteArray(), StandardOpenOption.SYNC);
             logRebuilt(groupFile);
@@ -137,25 +124,59 @@ final class LogMetadata {
         }
     }
 
+    private long markedIndex() throws IOException {
+        try (CommitMark mark = new CommitMark(directory)) {
+            return mark.savedIndex().orElse(-1);
+        }
+    }
+
     private void repairId() throws IOException {
         Path file = directory.resolve(DirectoryUse.ID_FILE);
         String id = DirectoryUse.read(file);
         List<String> voters = voters(newest());
         boolean isFromBeforeIds = id.isEmpty() && voters.equals(List.of(DirectoryUse.FIRST_ID));
-        if (!isFromBeforeIds && !(isOnlyCopy() ? voters.contains(id) : isId(id))) {
+        if (!isFromBeforeIds && !(isOnlyCopy() ? voters.contains(id) : DirectoryUse.isId(id))) {
             requireOnlyCopy(file);
             DirectoryUse.write(file, voters.get(0));
             logRebuilt(file);
         }
     }
 
-    private boolean hasVote() throws IOException {
-        String text = DirectoryUse.read(voteFile);
-        Matcher vote = VOTE.matcher(String.join(
-                " ", text.lines().filter(line -> !line.startsWith("#")).sorted().toList()));
-        return vote.matches()
-                && Long.parseLong(vote.group(1)) >= term
-                && (vote.group(2).isEmpty() || isId(vote.group(2)));
+    /** Rebuilds Ratis's vote if a failed write has damaged it, or a power failure has undone its last change. */
+    void repairVote(boolean hasEntries) throws IOException {
+        Vote ofRatis = intactVote(voteFile);
+        Vote copy = intactVote(directory.resolve(VoteGuard.FILE));
+        if (!hasEntries && !Files.exists(voteFile)) {
+            // Ratis creates the file.
+            return;
+        }
+        if (copy != null && (ofRatis == null || copy.isAfter(ofRatis))) {
+            copy.write(voteFile);
+            log.warn("{} was damaged or outdated, and is rebuilt from the file {}", voteFile, VoteGuard.FILE);
+        } else if (ofRatis == null) {
+            // A voter that has forgotten its vote could vote twice in one term. A replica without entries is no voter.
+            if (hasEntries && !isOnlyCopy()) {
+                throw lostVote();
+            }
+            new Vote(Math.max(term, newest().getTerm()), "").write(voteFile);
+            logRebuilt(voteFile);
+        }
+    }
+
+    private @Nullable Vote intactVote(Path file) throws IOException {
+        Vote vote = Vote.read(file);
+        return vote != null && vote.term() >= term ? vote : null;
+    }
+
+    private DamagedLogException lostVote() throws IOException {
+        if (!Files.exists(voteFile) || Files.size(voteFile) > 0) {
+            return damaged(voteFile);
+        }
+        return new DamagedLogException(
+                directory,
+                voteFile + " is empty, as a full disk could leave it with Roster 0.8 or older, so this member does not"
+                        + " know its last vote. If most members report this, stop all of them, and run roster recover on"
+                        + " one");
     }
 
     private void requireOnlyCopy(Path file) throws IOException {

@@ -63,7 +63,7 @@ final class LogPreparation {
             files.prepare();
             String doubt = files.doubt();
             if (doubt != null && isWritableElsewhere(peers, use.logId())) {
-                setAside(directory, doubt);
+                setAside(directory, peers, doubt);
             } else if (doubt != null) {
                 log.warn(
                         "{}; start all other members, so that the one with the newest data becomes the"
@@ -77,13 +77,15 @@ final class LogPreparation {
                         damage.problem() + ". Start the other members first: this one then copies their data. The"
                                 + " following applies only if they cannot form a quorum");
             }
-            setAside(directory, damage.problem());
+            setAside(directory, peers, damage.problem());
         } finally {
             use.close();
         }
     }
 
-    private static void setAside(Path directory, String problem) throws IOException {
+    private static void setAside(Path directory, LogPeers peers, String problem) throws IOException {
+        // A new copy would not fit, and the present one may still be good for reads.
+        FullDiskLog.rejectIfFull(directory, peers);
         Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
         Files.move(directory, aside);
         log.error("{}; the files are now in {}, and the data is copied from other servers", problem, aside);

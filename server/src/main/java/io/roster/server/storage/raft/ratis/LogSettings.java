@@ -28,8 +28,6 @@ final class LogSettings {
     /** A longer command is refused before it reaches the log; the rest is for the fields that Ratis adds. */
     static final int MAX_ENTRY_BYTES = MAX_COMMAND_BYTES + 4_096;
 
-    private static final String SNAPSHOT_PART = "1MB";
-
     /** Never reached: {@link LogMachine#needsSnapshot} decides. Ratis takes one at the stop only if this is set. */
     private static final long COMMANDS_PER_SNAPSHOT = 1_000_000_000;
 
@@ -60,7 +58,6 @@ final class LogSettings {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(CACHE_BYTES));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART));
         // Ratis requires 8 bytes more than the longest entry.
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(MAX_ENTRY_BYTES + 8));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);

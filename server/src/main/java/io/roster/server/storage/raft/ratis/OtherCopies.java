@@ -5,6 +5,7 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.proto.cluster.v1.LogCall;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
+import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.FormatVersions;
@@ -127,7 +128,8 @@ final class OtherCopies {
                 .reduce(peers.others().size() + 1 >= peers.size() ? lowest : 0, Math::max);
         if (lowest > common) {
             try {
-                PrivateFiles.write(file, Integer.toString(lowest).getBytes(StandardCharsets.ISO_8859_1));
+                byte[] text = Integer.toString(lowest).getBytes(StandardCharsets.ISO_8859_1);
+                AtomicFiles.replace(file, draft -> PrivateFiles.write(draft, text));
                 common = lowest;
             } catch (IOException failure) {
                 log.warn("{} cannot be written: {}", file, failure.getMessage());

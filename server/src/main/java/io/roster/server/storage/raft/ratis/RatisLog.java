@@ -5,6 +5,7 @@ package io.roster.server.storage.raft.ratis;
 import com.google.common.collect.Streams;
 import com.google.common.io.Closeables;
 import io.roster.proto.cluster.v1.LogStatus;
+import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
@@ -91,6 +92,7 @@ public final class RatisLog implements CommandLog {
     private final Reconfiguration reconfiguration;
     private final OtherCopies copies;
     private final Writes writes;
+    private final VoteGuard vote;
     private final DiskWatch disk;
     private final Withdrawal withdrawal;
     private final ReplicaProblems replicas;
@@ -112,6 +114,7 @@ public final class RatisLog implements CommandLog {
             LogMachine machine,
             @Nullable CommitMark mark,
             Applier applier,
+            VoteGuard vote,
             AtomicBoolean isWithdrawn)
             throws IOException {
         this.directory = directory;
@@ -120,6 +123,7 @@ public final class RatisLog implements CommandLog {
         this.server = server;
         this.machine = machine;
         this.mark = mark;
+        this.vote = vote;
         this.info = server.getDivision(GROUP).getInfo();
         this.group = new LogGroup(peers, server);
         this.promotion = new Promotion(server.getDivision(GROUP), server.getId());
@@ -128,7 +132,8 @@ public final class RatisLog implements CommandLog {
         this.threads =
                 peers.canGrow() ? Executors.newScheduledThreadPool(2, Threads.named("roster-durable-group")) : null;
         this.copies = new OtherCopies(peers, directory, machine.digests());
-        this.disk = new DiskWatch(directory, server.getDivision(GROUP).getRaftLog(), mark, this::isUsable);
+        this.disk = new DiskWatch(
+                directory, server.getDivision(GROUP).getRaftLog(), mark, vote, this::checkTerm, this::isUsable);
         this.withdrawal = new Withdrawal(peers, group, disk, isWithdrawn);
         this.replicas = new ReplicaProblems(peers, group, health, copies, info);
         this.writes = new Writes(disk, server, group, peers, copies, applier);
@@ -167,7 +172,13 @@ public final class RatisLog implements CommandLog {
             PrivateFiles.createDirectories(parent);
             DiskSpace.check(parent, 0);
         }
-        LogPreparation.setAsideIfDamaged(directory, peers);
+        try {
+            LogPreparation.setAsideIfDamaged(directory, peers);
+        } catch (IOException unusable) {
+            // A repair needs room, but reads need no repair.
+            FullDiskLog.rejectIfFull(directory, peers);
+            throw unusable;
+        }
         DirectoryUse use = DirectoryUse.begin(directory);
         RaftServer server = null;
         CommitMark mark = null;
@@ -176,8 +187,8 @@ public final class RatisLog implements CommandLog {
             if (DiskSpace.isLow(directory)) {
                 new LogFiles(directory).dropSnapshotsBefore(Long.MAX_VALUE);
             }
-            if (!peers.canGrow()) {
-                // It would have to elect itself. A member may still follow the others, so it tries first.
+            if (!peers.canGrow() || !DiskSpace.whyNoNewFiles(directory).isEmpty()) {
+                // A standalone server would have to elect itself. A member may follow the others with little room.
                 FullDiskLog.rejectIfFull(directory, peers);
             }
             Path snapshot = new LogFiles(directory).prepare();
@@ -186,7 +197,8 @@ public final class RatisLog implements CommandLog {
             }
             boolean isNew = LogPreparation.createOrJoin(use, peers);
             mark = peers.canGrow() ? new CommitMark(directory) : null;
-            LogMachine machine = new LogMachine(applier, mark);
+            LogMachine machine = new LogMachine(directory, applier, mark);
+            VoteGuard vote = new VoteGuard(directory);
             RaftPeerId self = RaftPeerId.valueOf(use.id());
             LogIdentity identity = new LogIdentity(peers, use, applier);
             AtomicBoolean isWithdrawn = new AtomicBoolean();
@@ -196,13 +208,13 @@ public final class RatisLog implements CommandLog {
                     .setGroup(RaftGroup.valueOf(GROUP, first))
                     .setStateMachine(machine)
                     .setProperties(LogSettings.properties(directory, peers.canGrow(), isNew))
-                    .setParameters(GroupRpc.parameters(identity, isWithdrawn))
+                    .setParameters(GroupRpc.parameters(identity, isWithdrawn, vote, machine))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
             server.start();
             boolean canStartAlone =
                     mark == null || mark.restore(server.getDivision(GROUP).getRaftLog());
-            opened = new RatisLog(directory, identity, use, server, machine, mark, applier, isWithdrawn);
+            opened = new RatisLog(directory, identity, use, server, machine, mark, applier, vote, isWithdrawn);
             opened.awaitReady(isNew, canStartAlone);
             opened.watchProgress();
             // Ratis creates its files for everybody.
@@ -244,7 +256,7 @@ public final class RatisLog implements CommandLog {
             if (isNew) {
                 group.awaitAll(LogPreparation.JOIN_TIMEOUT_MS);
             }
-            var election = new CrashElection(server, peers, group, health, callThreads);
+            var election = new CrashElection(server, peers, group, health, vote, callThreads);
             peers.answerWith(new GroupCalls(
                     server,
                     group,
@@ -259,6 +271,8 @@ public final class RatisLog implements CommandLog {
                     new LeaderTransfers(peers, group),
                     withdrawal,
                     disk,
+                    vote,
+                    new SnapshotReceiver(server, directory),
                     callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             start.awaitGroup(canStartAlone);
@@ -282,6 +296,18 @@ public final class RatisLog implements CommandLog {
             health.onCommitted(Math.max(group.committed(), info.isLeader() ? -1 : copies.committed()));
             CompletableFuture.delayedExecutor(PROGRESS_MS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(this::watchProgress);
+        }
+    }
+
+    private void checkTerm() {
+        try {
+            if (isUsable()) {
+                vote.onSecond(server.getDivision(GROUP));
+            }
+        } catch (IOException unsaved) {
+            if (info.isAlive()) {
+                machine.fail(unsaved);
+            }
         }
     }
 
@@ -441,7 +467,7 @@ public final class RatisLog implements CommandLog {
         return Streams.concat(
                 Problem.Kind.DISK.because(disk.problem()),
                 replicas.all(),
-                Problem.Kind.RAFT_SNAPSHOT.because(machine.snapshotProblem()),
+                machine.snapshotProblems(),
                 Problem.Kind.LOG_NOT_APPLIED.because(whyNotApplied()));
     }
 
@@ -509,6 +535,7 @@ public final class RatisLog implements CommandLog {
             server.close();
         } finally {
             machine.awaitSnapshot();
+            Leftovers.delete(LogFiles.receivedIn(directory), "*");
             PrivateFiles.restrictAll(directory);
             Closeables.close(mark, true);
             use.close();

@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import io.roster.server.files.AtomicFiles;
+import io.roster.server.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import org.apache.ratis.io.MD5Hash;
@@ -22,7 +26,10 @@ final class SnapshotChecksum {
         MessageDigest digest = MD5FileUtil.newMD5();
         Files.copy(snapshot.toPath(), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         MD5Hash checksum = MD5Hash.newInstance(digest.digest());
-        MD5FileUtil.saveMD5File(snapshot, checksum);
+        // After a failed write, Ratis's own method would replace a good file with an empty one.
+        Path file = MD5FileUtil.getDigestFileForFile(snapshot).toPath();
+        byte[] line = (checksum + " *" + snapshot.getName() + '\n').getBytes(StandardCharsets.UTF_8);
+        AtomicFiles.replace(file, Path.of(file + ".tmp"), draft -> PrivateFiles.write(draft, line));
         return checksum;
     }
 }

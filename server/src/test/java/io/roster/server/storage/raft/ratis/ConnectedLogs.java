@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.proto.cluster.v1.LogAnswer;
@@ -198,6 +199,15 @@ final class ConnectedLogs implements AutoCloseable {
                 throw new AssertionError("no answer to " + command, late);
             }
         }
+    }
+
+    /** Asks for the leadership until a member has it: an election may be under way. */
+    static void lead(Member member) {
+        eventually(() -> member.log()
+                        .transferLead(member.self())
+                        .handle((done, failure) -> failure == null)
+                        .join()
+                && member.log().view().leader().equals(member.self()));
     }
 
     /** On a busy machine, the others may not be ready at the first attempt. A server tries it again, too. */
