@@ -100,6 +100,16 @@ final class Cluster implements AutoCloseable {
                         .findAny());
     }
 
+    /** Whether each member says that exactly the members are the voters. */
+    boolean doAllMembersVote() {
+        List<String> names = members.stream().map(Member::name).sorted().toList();
+        return members.stream()
+                .allMatch(member -> log(member)
+                        .filter(log -> log.getVotersList().equals(names)
+                                && log.getProblem().isEmpty())
+                        .isPresent());
+    }
+
     /** Asks once. Under faults, this may well fail. */
     void transferLeader(Member next) {
         var unused = ask(
@@ -163,7 +173,9 @@ final class Cluster implements AutoCloseable {
     public void close() throws IOException {
         // Without the network, no leader hands over.
         network.close();
-        all.forEach(Member::close);
+        for (Member member : all) {
+            member.close();
+        }
     }
 
     private void repeat(String change, Random random, Function<OperatorBlockingStub, Boolean> isDone) {

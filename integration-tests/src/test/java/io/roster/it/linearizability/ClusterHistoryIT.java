@@ -24,9 +24,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
 
 /**
- * A new cluster for each seed, with competing clients, overlapping faults and a change of members. The promises:
+ * A new cluster for each seed, with competing clients, a fault of its storage, overlapping faults of its network and
+ * processes, and a change of members. The promises:
  *
  * <ul>
  *   <li>writes, linearizable reads, dry runs and the responses "unchanged", "conflict" and "no such drain" are
@@ -68,6 +70,12 @@ class ClusterHistoryIT {
                 Faults faults = new Faults(cluster, new Random(random.nextLong()), operations::nowUs);
                 Workload workload = new Workload(cluster, operations, new Random(random.nextLong()))) {
             try {
+                StorageFaults.Fault ofStorage = StorageFaults.Fault.of(seed);
+                if (ofStorage == StorageFaults.Fault.FULL_DISKS) {
+                    for (Member member : cluster.members()) {
+                        member.useSmallDisk();
+                    }
+                }
                 cluster.start();
                 workload.prepare();
                 try (Listeners listeners =
@@ -75,12 +83,15 @@ class ClusterHistoryIT {
                     listeners.start(random);
                     workload.start();
                     await().atMost(Timeouts.PROCESS).until(() -> operations.acknowledgedWrites() >= FIRST_WRITES);
+                    faults.inject(ofStorage);
                     faults.inject();
                     workload.finish();
                     check(operations, workload, listeners, report);
                     System.out.printf(
                             "seed %d: %d ms, %s, %s%n", seed, operations.nowUs() / 1_000, operations, listeners);
                 }
+            } catch (TestAbortedException skipped) {
+                throw skipped;
             } catch (Exception | AssertionError failure) {
                 String text = "seed %d has failed: %s%n%s%s%nRepeat it with -Droster.seed=%1$d -Droster.tries=0.1"
                         .formatted(seed, failure, faults, cluster);

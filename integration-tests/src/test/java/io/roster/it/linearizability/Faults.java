@@ -95,6 +95,11 @@ final class Faults implements AutoCloseable {
         cluster.awaitMembers();
     }
 
+    /** Returns when the fault has ended, and the cluster has recovered. */
+    void inject(StorageFaults.Fault fault) throws Exception {
+        new StorageFaults(cluster, new Random(random.nextLong()), this::note).inject(fault);
+    }
+
     /** What has happened, and when. */
     @Override
     public String toString() {

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,11 @@ final class Member {
 
     /** Null while it does not serve. */
     private volatile @Nullable TestServer server;
+
+    /** The thread that is starting it. */
+    private final AtomicReference<@Nullable Thread> starting = new AtomicReference<>();
+
+    private volatile @Nullable SmallDisk disk;
 
     private final Tasks changes = Tasks.inTurn();
 
@@ -57,6 +64,19 @@ final class Member {
         return channel;
     }
 
+    Path data() {
+        return directory.resolve("data");
+    }
+
+    /** Gives it a file system that a test can fill, before its first start. */
+    void useSmallDisk() throws IOException {
+        disk = SmallDisk.mount(data());
+    }
+
+    SmallDisk disk() {
+        return Objects.requireNonNull(disk);
+    }
+
     boolean isServing() {
         return server != null;
     }
@@ -69,18 +89,41 @@ final class Member {
     /** @param onServing runs when it serves */
     void start(Runnable onServing) {
         changes.start(() -> {
-            if (server == null) {
-                TestServer started = TestServer.startOn(
-                        port,
-                        "--cluster-members=file:" + directory.resolve("members"),
-                        "--cluster-port=" + clusterPort,
-                        "--data-dir=" + directory.resolve("data"),
-                        "--startup-grace=0");
-                channel.resetConnectBackoff();
-                server = started;
+            if (server == null && startNow()) {
                 onServing.run();
             }
         });
+    }
+
+    /** Returns false if the start was aborted. */
+    private boolean startNow() {
+        starting.set(Thread.currentThread());
+        try {
+            TestServer started = TestServer.startOn(
+                    port,
+                    "--cluster-members=file:" + directory.resolve("members"),
+                    "--cluster-port=" + clusterPort,
+                    "--data-dir=" + data(),
+                    "--startup-grace=0");
+            channel.resetConnectBackoff();
+            server = started;
+            return true;
+        } catch (RuntimeException failure) {
+            if (starting.get() != null) {
+                throw failure;
+            }
+            return false;
+        } finally {
+            starting.set(null);
+        }
+    }
+
+    /** Ends a start that is under way, because that may wait for its data forever. */
+    void abortStart() {
+        Thread thread = starting.getAndSet(null);
+        if (thread != null) {
+            thread.interrupt();
+        }
     }
 
     void stop() {
@@ -93,10 +136,13 @@ final class Member {
     }
 
     /** Also ends a start, as that of a removed server, which the others do not accept. */
-    void close() {
+    void close() throws IOException {
         changes.close();
         stopNow();
         channel.shutdownNow();
+        if (disk != null) {
+            disk.close();
+        }
     }
 
     private void stopNow() {

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -42,6 +44,9 @@ final class Network implements AutoCloseable {
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Disturbance> disturbances = new ArrayList<>();
 
+    /** Gets the name of the receiving member and the number of bytes. */
+    private volatile ObjIntConsumer<String> onData = (member, count) -> {};
+
     /** What happens to data. */
     enum Kind {
         /** It waits, and arrives when the disturbance ends. */
@@ -68,6 +73,17 @@ final class Network implements AutoCloseable {
         disturbances.add(disturbance);
         connections.stream().filter(Connection::mustReset).forEach(Connection::close);
         return () -> end(disturbance);
+    }
+
+    /** Runs a task once, when so many more bytes are on their way to a member, and before the last of them arrive. */
+    void afterBytesTo(String member, long bytes, Runnable task) {
+        AtomicLong left = new AtomicLong(bytes);
+        onData = (to, count) -> {
+            long before = left.getAndAdd(to.equals(member) ? -count : 0);
+            if (to.equals(member) && before > 0 && before <= count) {
+                task.run();
+            }
+        };
     }
 
     /** Whether a member has connected to another one, and has named itself. */
@@ -167,6 +183,9 @@ final class Network implements AutoCloseable {
                     if (isToMember && count > 0 && caller.equals(UNKNOWN)) {
                         Matcher header = CALLER.matcher(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
                         caller = header.find() ? header.group(1) : UNKNOWN;
+                    }
+                    if (isToMember && count > 0) {
+                        onData.accept(member, count);
                     }
                     awaitPassage(isToMember ? caller : member, isToMember ? member : caller);
                     if (count < 0 || mustReset()) {
