@@ -36,7 +36,7 @@ groups:
         expr: roster_problem{kind=~"raft-snapshot|registry-snapshot"} == 1
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} cannot write its {{ $labels.kind }}; roster status shows the reason"
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.kind }}; roster status shows the reason"
       - alert: RosterConfigHistoryFull
         expr: roster_problem{kind="config-history"} == 1
         annotations:
