@@ -22,12 +22,23 @@ final class VoteGuard {
 
     static final String FILE = "vote";
 
+    /**
+     * Ratis raises the term before it saves it, and tells nobody of a failure. So only the time distinguishes a failed
+     * write from one that is under way.
+     */
+    private static final int MAX_UNSAVED_SECONDS = 10;
+
     private final Path directory;
 
     /** What this run has last written to the file. Changed under this object's monitor. */
     private volatile @Nullable RaftStorageMetadata copied;
 
     private volatile String problem = "";
+
+    /** The saved term at the last look, and for how long Ratis has been in a later one. Used by {@link #onSecond} alone. */
+    private long lastSavedTerm;
+
+    private int unsavedSeconds;
 
     VoteGuard(Path directory) {
         this.directory = directory;
@@ -83,12 +94,12 @@ final class VoteGuard {
         if (!problem.isEmpty()) {
             problem = DiskSpace.whyNoNewFiles(directory);
         }
-        if (division.getInfo().getCurrentTerm()
-                > division.getRaftLog().loadMetadata().getTerm()) {
-            // Ratis raises and saves the term under this lock, so a write that is under way ends first.
-            synchronized (division) {
-                var unused = saved(division);
-            }
+        long term = division.getInfo().getCurrentTerm();
+        long savedTerm = division.getRaftLog().loadMetadata().getTerm();
+        unsavedSeconds = savedTerm < term && savedTerm == lastSavedTerm ? unsavedSeconds + 1 : 0;
+        lastSavedTerm = savedTerm;
+        if (unsavedSeconds > MAX_UNSAVED_SECONDS) {
+            throw unsaved(term);
         }
     }
 
@@ -97,8 +108,12 @@ final class VoteGuard {
         long term = division.getInfo().getCurrentTerm();
         RaftStorageMetadata saved = division.getRaftLog().loadMetadata();
         if (saved.getTerm() < term) {
-            throw new IOException("the Raft term " + term + " is not saved in " + directory);
+            throw unsaved(term);
         }
         return saved;
+    }
+
+    private IOException unsaved(long term) {
+        return new IOException("the Raft term " + term + " is not saved in " + directory);
     }
 }
