@@ -165,7 +165,7 @@ class RollingUpgradeIT {
                 .atMost(Timeouts.PROCESS)
                 .untilAsserted(() -> assertThatItWorks(0, heldDrain));
 
-        servers.replace(2, state);
+        servers.startRejected(2, state);
 
         for (int server : List.of(0, 1, 2)) {
             await().atMost(Timeouts.EVENT)

@@ -85,6 +85,20 @@ final class UpgradedServers implements AutoCloseable {
         run(List.of(servers.get(server)), released(state));
     }
 
+    /**
+     * Starts a stopped server with a release that the others reject, and gives it time to start. It need not finish: the
+     * others accept it until they know its version, and it waits five minutes for a copy that they have cut off.
+     */
+    void startRejected(int server, ReleasedState state) throws InterruptedException {
+        Server old = servers.get(server);
+        RosterProcess process = RosterProcess.launchOn(old.port(), released(state), options(old));
+        processes.put(old, process);
+        long deadline = System.nanoTime() + Timeouts.EVENT.toNanos();
+        while (!process.isServing() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(50);
+        }
+    }
+
     /** Stops all servers, and starts today's in the place of all but the last. */
     void upgradeAllButTheLast() throws InterruptedException {
         stop(servers);
@@ -184,13 +198,17 @@ final class UpgradedServers implements AutoCloseable {
     }
 
     private void run(Server server, Map<String, String> environment) {
+        processes.put(server, RosterProcess.startOn(server.port(), environment, options(server)));
+    }
+
+    private String[] options(Server server) {
         List<String> options = new ArrayList<>(List.of("--warm-start=true", "--data-dir=" + server.data()));
         options.addAll(settings);
         if (size() > 1) {
             options.add("--cluster-port=" + server.clusterPort());
             options.add("--cluster-members=file:" + server.members());
         }
-        processes.put(server, RosterProcess.startOn(server.port(), environment, options.toArray(String[]::new)));
+        return options.toArray(String[]::new);
     }
 
     /** Stops servers at the same time. */
