@@ -19,6 +19,7 @@ import io.roster.it.reference.Api;
 import io.roster.it.reference.Wait;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +178,67 @@ class FullDiskStartIT {
                 Wait.untilAsserted("a publish", () -> publish(member, "second"));
                 assertThat(votes(member)).as("no log was set aside").hasSize(1);
                 Files.delete(DiskImage.file(member));
+            }
+        }
+    }
+
+    @Test
+    void aMemberThatStartsOnAFullDiskHasTheMembersOfItsLog() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, false, DiskImage.ENVIRONMENT)) {
+            publish(cluster.server(0).openLog(), "first");
+            Wait.untilAsserted(
+                    "three voters",
+                    () -> assertThat(durableLog(cluster.server(0)).path("voters"))
+                            .hasSize(3));
+            String removed = "127.0.0.1:" + cluster.clusterPort(2);
+            cluster.kill(2);
+            Wait.untilAsserted(
+                    "the removal",
+                    () -> new Api(cluster.server(0).port())
+                            .call("Operator/RemoveMember", "{member: '" + removed + "'}"));
+            Wait.untilAsserted("a publish", () -> publish(cluster.server(0), "second"));
+            useUpInodes(cluster.server(0));
+            cluster.kill(0);
+            cluster.kill(1);
+
+            cluster.restart(0);
+
+            JsonNode members = new Api(cluster.server(0).port()).call("Operator/ListMembers", "{}");
+            assertThat(members.path("members").findValuesAsText("name"))
+                    .hasSize(2)
+                    .doesNotContain(removed);
+            for (int i = 0; i < 3; i++) {
+                Files.delete(DiskImage.file(cluster.server(i)));
+            }
+        }
+    }
+
+    @Test
+    void aMemberStartsWithTooLittleRoomForTheLeadersSnapshot() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, false, DiskImage.ENVIRONMENT)) {
+            publish(cluster.server(2).openLog(), "first");
+            try (FileChannel filler = FileChannel.open(cluster.server(2).fillDisk(), StandardOpenOption.WRITE)) {
+                filler.truncate(filler.size() - (8 << 20));
+            }
+            cluster.kill(2);
+            Wait.untilAsserted("a publish", () -> publish(cluster.server(0), "second"));
+            for (int i = 0; i < 100; i++) {
+                new Api(cluster.server(0).port())
+                        .call("Config/Publish", "{key: {dataId: 'busy'}, content: '" + i + "x".repeat(400_000) + "'}");
+            }
+
+            cluster.restart(2);
+
+            RosterProcess member = cluster.server(2);
+            assertDiscoveryWorks(member);
+            assertThat(content(member)).isEqualTo("first");
+            assertThat(Packages.get(member.port(), "/health/ready")).contains("is full", "\"stale\"");
+
+            Files.delete(member.data().resolve("filler"));
+
+            Wait.untilAsserted("the content", () -> assertThat(content(member)).isEqualTo("second"));
+            for (int i = 0; i < 3; i++) {
+                Files.delete(DiskImage.file(cluster.server(i)));
             }
         }
     }

@@ -28,8 +28,13 @@ final class DiskSpace {
 
     /** Why not even a short entry fits; empty if it does. */
     static String shortage(Path directory) {
+        return shortage(directory, 0);
+    }
+
+    /** Why a file does not fit; empty if it does. */
+    static String shortage(Path directory, long fileBytes) {
         try {
-            check(directory, 0);
+            checkFile(directory, fileBytes);
             return "";
         } catch (IOException full) {
             return String.valueOf(full.getMessage());

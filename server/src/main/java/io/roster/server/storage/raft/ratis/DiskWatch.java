@@ -35,6 +35,9 @@ final class DiskWatch implements AutoCloseable {
     private volatile String shortage = "";
     private volatile String failure = "";
 
+    /** The size of the leader's snapshot while this member needs it and it does not fit; otherwise 0. */
+    private volatile long rejectedSnapshotBytes;
+
     /** Confined to the probing thread, like the next field. */
     private long flushed;
 
@@ -96,21 +99,42 @@ final class DiskWatch implements AutoCloseable {
         }
         try {
             DiskSpace.check(directory, entryBytes);
-            shortage = "";
+            if (rejectedSnapshotBytes == 0) {
+                shortage = "";
+            }
         } catch (IOException tooLarge) {
-            shortage = DiskSpace.shortage(directory);
+            updateShortage();
             throw tooLarge;
         }
     }
 
+    /** Checks that the leader's snapshot fits. Until it does, the disk counts as full. */
+    void checkSnapshot(long bytes) throws IOException {
+        try {
+            DiskSpace.checkFile(directory, bytes);
+            rejectedSnapshotBytes = 0;
+        } catch (IOException tooLarge) {
+            rejectedSnapshotBytes = bytes;
+            throw tooLarge;
+        }
+    }
+
+    private void updateShortage() {
+        shortage = DiskSpace.shortage(directory, rejectedSnapshotBytes);
+    }
+
     private void probe() {
-        shortage = DiskSpace.shortage(directory);
+        updateShortage();
         checkTerm.run();
         if (mark != null && ++probes % PROBES_PER_SYNC == 0) {
             failure = mark.force();
         }
         long before = flushed;
         flushed = entries.getFlushIndex();
+        if (flushed != before) {
+            // Another leader may still have the entries.
+            rejectedSnapshotBytes = 0;
+        }
         if (!isLogUsable.getAsBoolean() || flushed != before || flushed + 1 >= entries.getNextIndex()) {
             stalledSeconds.set(0);
         }

@@ -47,14 +47,17 @@ final class FullDiskLog implements CommandLog {
     static void rejectIfFull(Path directory, LogPeers peers) throws DiskFullException {
         String shortage = Files.exists(directory.resolve(ROLE_FILE)) ? shortage(directory) : "";
         if (!shortage.isEmpty()) {
-            throw new DiskFullException(shortage, (same, applier) -> open(same, applier, peers.canGrow()));
+            throw new DiskFullException(shortage, (same, applier) -> open(same, applier, peers));
         }
     }
 
     /** A member of a cluster leaves out the entries that it does not know to be committed. */
-    private static FullDiskLog open(Path directory, Applier applier, boolean isShared) throws IOException {
+    private static FullDiskLog open(Path directory, Applier applier, LogPeers peers) throws IOException {
+        boolean isShared = peers.canGrow();
         DirectoryUse use = DirectoryUse.begin(directory);
         try {
+            // The members in the log only count once it is known which log this is.
+            peers.onLogId(use.logId());
             long last = Long.MAX_VALUE;
             if (isShared) {
                 try (CommitMark mark = new CommitMark(directory)) {
@@ -65,6 +68,15 @@ final class FullDiskLog implements CommandLog {
             }
             new LogFiles(directory).read(applier, false, last);
             return new FullDiskLog(use, isShared);
+        } catch (DamagedLogException damage) {
+            use.close();
+            if (peers.others().isEmpty()) {
+                throw damage;
+            }
+            throw new DamagedLogException(
+                    directory,
+                    damage.problem() + ", and the disk is full. Make room, and start this member again: it then copies"
+                            + " the data of the others. The following applies only if they cannot form a quorum");
         } catch (IOException | RuntimeException unreadable) {
             use.close();
             throw unreadable;

@@ -19,6 +19,7 @@ record LogStart(
         LogGroup group,
         LogMachine machine,
         LogHealth health,
+        DiskWatch disk,
         DivisionInfo info,
         BooleanSupplier isUsable) {
 
@@ -85,11 +86,8 @@ record LogStart(
                 peers.compare(group);
                 peers.requireSame();
             }
-            if (isLate
-                    && hadLog
-                    && !needsLeader
-                    && !DiskSpace.shortage(use.directory()).isEmpty()) {
-                log.warn("the durable data may be stale: {}", DiskSpace.shortage(use.directory()));
+            if (isLate && hadLog && !needsLeader && disk.isFull()) {
+                log.warn("the durable data may be stale: {}", disk.problem());
                 return;
             }
             if (isLate && !isCatchingUp() && !(needsLeader && isUsable.getAsBoolean())) {

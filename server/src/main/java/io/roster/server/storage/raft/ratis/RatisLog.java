@@ -249,7 +249,7 @@ public final class RatisLog implements CommandLog {
             // The others refuse a copy that returns without the id.
             peers.compare(group);
         }
-        LogStart start = new LogStart(use, peers, group, machine, health, info, this::isUsable);
+        LogStart start = new LogStart(use, peers, group, machine, health, disk, info, this::isUsable);
         if (threads == null) {
             start.awaitLeader();
         } else {
@@ -272,7 +272,7 @@ public final class RatisLog implements CommandLog {
                     withdrawal,
                     disk,
                     vote,
-                    new SnapshotReceiver(server, directory),
+                    new SnapshotReceiver(server, directory, disk),
                     callThreads));
             var unused = threads.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
             start.awaitGroup(canStartAlone);

@@ -32,7 +32,7 @@ final class SnapshotReceiver {
     private static final long NO_TRANSFER = -1;
 
     private final RaftServer server;
-    private final Path directory;
+    private final DiskWatch disk;
     private final Path received;
 
     /** The leader's term in the transfer that is under way. */
@@ -41,9 +41,9 @@ final class SnapshotReceiver {
     /** A leader repeats a transfer until it succeeds, so only the first failure is a warning. */
     private boolean hasWarned;
 
-    SnapshotReceiver(RaftServer server, Path directory) {
+    SnapshotReceiver(RaftServer server, Path directory, DiskWatch disk) {
         this.server = server;
-        this.directory = directory;
+        this.disk = disk;
         this.received = LogFiles.receivedIn(directory);
     }
 
@@ -55,7 +55,7 @@ final class SnapshotReceiver {
         try {
             if (part.getSnapshotChunk().getRequestIndex() == 0) {
                 end();
-                DiskSpace.checkFile(directory, part.getSnapshotChunk().getTotalSize());
+                disk.checkSnapshot(part.getSnapshotChunk().getTotalSize());
             }
             transferTerm = part.getLeaderTerm();
             return part.getSnapshotChunk().getDone() ? complete(part) : server.installSnapshot(withoutGroup(part));
