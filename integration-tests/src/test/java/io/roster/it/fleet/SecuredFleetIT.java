@@ -71,10 +71,10 @@ class SecuredFleetIT {
     /** From then on, a member counts as having been away for long. */
     private static final Duration LONG_ABSENCE = Duration.ofSeconds(60);
 
-    /** The first three rows of the table in failures.md. */
+    /** Rows of the table in failures.md. */
     private static final Limit VANISHED = new Limit(Fate.VANISHES, 20);
 
-    private static final Limit TAKEN = new Limit(Fate.TAKEN, 25);
+    private static final Limit TAKEN = new Limit(Fate.TAKEN, 20, 30, 30);
     private static final Limit FROZEN = new Limit(Fate.FREEZES, 20, 30, 30);
 
     /** {@code -Droster.events=crash,partition} runs only these methods. */
@@ -196,7 +196,7 @@ class SecuredFleetIT {
     void providersDie() throws Exception {
         fleet.begin();
         try (DyingProviders pods = fleet.dyingProviders(Members.ALL)) {
-            List<Victim> victims = pods.start(1, VANISHED, FROZEN, new Limit(Fate.MOST_TAKEN, 25));
+            List<Victim> victims = pods.start(1, VANISHED, FROZEN, new Limit(Fate.MOST_TAKEN, 20, 30, 30));
             pods.strike(victims);
             pods.expectGone("all members run", victims);
         }
@@ -253,7 +253,7 @@ class SecuredFleetIT {
             List<Victim> later = pods.start(
                     2,
                     new Limit(Fate.VANISHES, 20, 20, 80),
-                    new Limit(Fate.TAKEN, 25, 25, 85),
+                    new Limit(Fate.TAKEN, 20, 30, 90),
                     new Limit(Fate.FREEZES, 20, 30, 90));
             pods.expectGone("its member's node is lost", victims);
             outlast(loss, LONG_ABSENCE);

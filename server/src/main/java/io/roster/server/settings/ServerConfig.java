@@ -385,14 +385,14 @@ public final class ServerConfig {
                 values.millis(Setting.NACOS_GRACE_PERIOD),
                 values.given().containsKey(Setting.NACOS_GRACE_PERIOD),
                 Map.of(
-                        Cause.STREAM_BROKE, Math.min(outageMs(), values.millis(Setting.MAX_GRACE_PERIOD)),
-                        Cause.MEMBER_LOST, outageMs(Setting.NODE_LOSS_GRACE, Setting.PARTITION_GRACE),
-                        Cause.RESTORED,
-                                Math.min(outageMs(Setting.STARTUP_GRACE), values.millis(Setting.MAX_STARTUP_GRACE))));
+                        Cause.STREAM_BROKE, Math.min(massDisconnectMs(), values.millis(Setting.MAX_GRACE_PERIOD)),
+                        Cause.MEMBER_LOST, massDisconnectMs(Setting.NODE_LOSS_GRACE, Setting.PARTITION_GRACE),
+                        Cause.RESTORED, massDisconnectMs(Setting.STARTUP_GRACE)),
+                values.millis(Setting.MAX_STARTUP_GRACE));
     }
 
-    /** An operator who has shortened a grace period wants early evictions, so no outage prolongs it. */
-    private long outageMs(Setting... graces) {
+    /** An operator who has shortened a grace period wants early evictions, so no mass disconnect prolongs it. */
+    private long massDisconnectMs(Setting... graces) {
         boolean isShortened =
                 Stream.of(graces).anyMatch(grace -> values.millis(grace) < Long.parseLong(grace.defaultValue()));
         return isShortened ? 0 : limits.selfPreservation().windowMs();

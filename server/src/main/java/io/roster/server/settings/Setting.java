@@ -227,7 +227,7 @@ public enum Setting {
             Group.LIVENESS,
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation suspends an eviction, or a mass disconnect keeps a client.",
+            "Maximum time for which self-preservation suspends an eviction. It is also the time that a client has to return in a mass disconnect, before its eviction is due.",
             "mass-loss-window"),
     CHECKED_NETWORKS(
             Group.LIVENESS,

@@ -3,7 +3,6 @@
 package io.roster.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
@@ -19,33 +18,19 @@ import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table in the manual is the specification of the rule. */
+/** The five steps of the manual, with its times. */
 class EvictionRuleTest {
 
-    private static final long[] TIMES_MS = {
-        0, 4_999, 5_000, 14_999, 15_000, 19_999, 20_000, 29_999, 30_000, 39_999, 40_000, 54_999, 55_000, 59_999, 60_000,
-        99_999, 100_000
-    };
-    private static final Map<Kind, String> KINDS =
-            Map.of(Kind.SESSION, "SDK", Kind.NACOS, "Nacos", Kind.QUICK_NACOS, "Nacos", Kind.LEASE, "lease");
-    private static final Pattern TIME = Pattern.compile("stay for (\\d+) s( after the grace period)?");
+    private static final long STEP_MS = 500;
 
     private enum Fact {
         STARTING,
@@ -54,14 +39,14 @@ class EvictionRuleTest {
         SILENT,
         LATE,
         RECONNECTED,
-        OUTAGE,
+        MASS,
         UNREACHABLE,
         LASTING,
         PAUSED,
         REPLACED
     }
 
-    private record Case(Kind kind, Cause cause, Ports ports, Set<Fact> facts, long forMs) {
+    private record Case(Kind kind, Cause cause, Ports ports, Set<Fact> facts) {
 
         boolean is(Fact fact) {
             return facts.contains(fact);
@@ -78,7 +63,7 @@ class EvictionRuleTest {
             };
         }
 
-        Verdict decide(EvictionRule rule) {
+        Verdict decide(EvictionRule rule, long forMs, @Nullable Verdict previous) {
             Situation member = new Situation(
                     is(Fact.STARTING),
                     is(Fact.FAILING_OVER),
@@ -91,119 +76,118 @@ class EvictionRuleTest {
                     kind,
                     cause,
                     forMs,
-                    // When the grace period of its member is over, a lease has only its own timeout.
-                    kind == Kind.LEASE && forMs >= graceMs() ? HeartbeatLimits.DEFAULT.timeoutMs() : graceMs(),
+                    graceMs(),
                     limitMs,
-                    Math.max(0, forMs - graceMs()),
+                    previous,
                     is(Fact.PAUSED),
                     is(Fact.RECONNECTED),
                     is(Fact.REPLACED));
-            return rule.decide(member, client, is(Fact.OUTAGE), ports, is(Fact.LASTING) ? 3_500 : 3_499);
+            return rule.decide(member, client, is(Fact.MASS), ports, is(Fact.LASTING) ? 3_500 : 3_499);
         }
 
-        boolean meets(String condition) {
-            return switch (condition) {
-                case "" -> true;
-                case "They have for 3.5 s, and this server is in the majority" ->
-                    is(Fact.LASTING) && !is(Fact.MINORITY);
-                case "The startup grace is running" -> is(Fact.STARTING);
-                case "The member has stopped or crashed" -> !is(Fact.UNREACHABLE);
-                case "The member is unreachable" -> is(Fact.UNREACHABLE);
-                case "This server has just resumed from a pause" -> is(Fact.PAUSED);
-                case "Other clients have registered all its instances" -> is(Fact.REPLACED);
-                case "This server is in the minority" -> is(Fact.MINORITY);
-                case "It had just reconnected, and a restart or failover is still going on" ->
-                    is(Fact.RECONNECTED) && (is(Fact.STARTING) || is(Fact.FAILING_OVER));
-                case "Replication from another member is late" -> is(Fact.LATE);
-                case "Another member is silent" -> is(Fact.SILENT);
-                case "There is a mass disconnect" -> is(Fact.OUTAGE);
-                default -> throw new AssertionError("unknown condition: " + condition);
-            };
-        }
-    }
-
-    private record Row(
-            List<Kind> kinds, List<Cause> causes, List<Ports> ports, String condition, String result, Reason reason) {
-
-        static Row parse(String line) {
-            List<String> cells = Splitter.on('|').trimResults().splitToList(line);
-            String name = cells.get(6).replace("mass disconnect", "outage");
-            Reason reason = Reason.valueOf(name.toUpperCase(Locale.ROOT).replace(' ', '_'));
-            assertThat(reason.removes()).as(line).isEqualTo(cells.get(5).equals("leave"));
-            return new Row(
-                    named(Kind.values(), cells.get(1), kind -> KINDS.getOrDefault(kind, "")),
-                    named(Cause.values(), cells.get(2), cause -> cause == Cause.RESTORED ? "restart" : words(cause)),
-                    named(Ports.values(), cells.get(3), Row::words),
-                    cells.get(4),
-                    cells.get(5),
-                    reason);
-        }
-
-        private static <T> List<T> named(T[] all, String cell, Function<T, String> name) {
-            return Stream.of(all)
-                    .filter(each -> cell.isEmpty() || cell.contains(name.apply(each)))
-                    .toList();
-        }
-
-        private static String words(Enum<?> value) {
-            return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        }
-
-        Optional<Verdict> verdict(Case given) {
-            if (!kinds.contains(given.kind)
-                    || !causes.contains(given.cause)
-                    || !ports.contains(given.ports)
-                    || !given.meets(condition)) {
-                return Optional.empty();
-            }
-            Matcher time = TIME.matcher(result);
-            if (!time.matches()) {
-                return Optional.of(new Verdict(reason, 0));
-            }
-            long leftMs =
-                    1_000 * Long.parseLong(time.group(1)) + (time.group(2) == null ? 0 : given.graceMs()) - given.forMs;
-            return leftMs > 0 ? Optional.of(new Verdict(reason, leftMs)) : Optional.empty();
-        }
-    }
-
-    @Test
-    void theFirstMatchingRowOfTheManualDecidesEveryCase() throws IOException {
-        List<Row> rows = Files.readAllLines(Path.of("docs/failures.md")).stream()
-                .dropWhile(line -> !line.startsWith("| Client | Cause |"))
-                .skip(2)
-                .takeWhile(line -> line.startsWith("|"))
-                .map(Row::parse)
-                .toList();
-        EvictionRule rule = ruleOf(Map.of());
-        Set<Row> used = new HashSet<>();
-        for (Case given : cases()) {
-            Row first = rows.stream()
-                    .filter(row -> row.verdict(given).isPresent())
-                    .findFirst()
-                    .orElseThrow();
-            used.add(first);
-            assertEquals(first.verdict(given).orElseThrow(), given.decide(rule), given::toString);
-        }
-        assertThat(used).containsAll(rows);
-    }
-
-    private static List<Case> cases() {
-        List<Case> all = new ArrayList<>();
-        for (Kind kind : List.of(Kind.SESSION, Kind.NACOS, Kind.LEASE)) {
-            for (Cause cause : List.of(
-                    kind == Kind.LEASE ? Cause.NO_HEARTBEAT : Cause.STREAM_BROKE, Cause.MEMBER_LOST, Cause.RESTORED)) {
-                for (Ports ports : Ports.values()) {
-                    Sets.powerSet(EnumSet.allOf(Fact.class)).stream()
-                            // The rows for a pause and a replacement come early, so a few further facts show their
-                            // order.
-                            .filter(facts -> facts.size() <= 3
-                                    || !(facts.contains(Fact.PAUSED) || facts.contains(Fact.REPLACED)))
-                            .forEach(facts -> Arrays.stream(TIMES_MS)
-                                    .forEach(forMs -> all.add(new Case(kind, cause, ports, facts, forMs))));
+        /** Asks the rule at intervals, as the server does. */
+        long leavesAtMs(EvictionRule rule, long fromMs, @Nullable Verdict previous) {
+            Verdict verdict = previous;
+            for (long forMs = fromMs; forMs < 1_000_000; forMs += STEP_MS) {
+                verdict = decide(rule, forMs, verdict);
+                if (verdict.reason().removes()) {
+                    return forMs;
                 }
             }
+            return Long.MAX_VALUE;
         }
-        return all;
+    }
+
+    private static Set<Fact> facts(String names) {
+        return Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(names)
+                .map(Fact::valueOf)
+                .collect(Collectors.toSet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SESSION, STREAM_BROKE, REFUSE, STARTING MINORITY PAUSED MASS, 0, CRASHED",
+        "LEASE, RESTORED, REFUSE, STARTING SILENT, 0, CRASHED",
+        "SESSION, MEMBER_LOST, REFUSE, LASTING, 4000, CRASHED",
+        "SESSION, MEMBER_LOST, REFUSE, '', 4000, GRACE_PERIOD",
+        "SESSION, MEMBER_LOST, REFUSE, LASTING MINORITY, 90000, MINORITY",
+        "SESSION, RESTORED, UNKNOWN, STARTING REPLACED, 0, STARTUP_GRACE",
+        "SESSION, STREAM_BROKE, UNKNOWN, STARTING, 5000, EXPIRED",
+        "NACOS, STREAM_BROKE, UNKNOWN, PAUSED REPLACED, 90000, PAUSE",
+        "NACOS, MEMBER_LOST, UNKNOWN, PAUSED, 90000, EXPIRED",
+        "SESSION, STREAM_BROKE, UNKNOWN, MINORITY, 4999, GRACE_PERIOD",
+        "SESSION, STREAM_BROKE, UNKNOWN, MINORITY, 5000, MINORITY",
+        "NACOS, MEMBER_LOST, ACCEPT, MINORITY MASS, 9223372036854775807, EXPIRED",
+        "NACOS, STREAM_BROKE, UNKNOWN, RECONNECTED FAILING_OVER, 90000, RECONNECTING",
+        "NACOS, STREAM_BROKE, UNKNOWN, RECONNECTED STARTING, 90000, RECONNECTING",
+        "NACOS, STREAM_BROKE, UNKNOWN, RECONNECTED, 0, EXPIRED",
+        "NACOS, STREAM_BROKE, UNKNOWN, FAILING_OVER, 0, EXPIRED",
+        "SESSION, STREAM_BROKE, UNKNOWN, LATE, 19999, REPLICATION_LATE",
+        "SESSION, STREAM_BROKE, UNKNOWN, LATE, 20000, EXPIRED",
+        "NACOS, STREAM_BROKE, ACCEPT, REPLACED MINORITY MASS, 0, EXPIRED",
+        "SESSION, STREAM_BROKE, ACCEPT, REPLACED, 4999, GRACE_PERIOD",
+        "LEASE, NO_HEARTBEAT, ACCEPT, SILENT, 59999, MEMBER_SILENT",
+        "LEASE, NO_HEARTBEAT, UNKNOWN, SILENT, 15000, EXPIRED",
+        "SESSION, STREAM_BROKE, ACCEPT, SILENT, 5000, EXPIRED",
+        "LEASE, NO_HEARTBEAT, ACCEPT, '', 15000, LEASE_RUNNING",
+        "NACOS, STREAM_BROKE, ACCEPT, '', 0, NACOS_GRACE",
+        "NACOS, STREAM_BROKE, ACCEPT, MASS, 0, MASS_DISCONNECT"
+    })
+    void theFirstStepThatAppliesGivesTheReason(
+            Kind kind, Cause cause, Ports ports, String facts, long forMs, Reason expected) {
+        Verdict verdict = new Case(kind, cause, ports, facts(facts)).decide(ruleOf(Map.of()), forMs, null);
+
+        assertThat(verdict.reason()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SESSION, SDK", "QUICK_NACOS, Nacos gRPC: Java", "NACOS, Other Nacos", "LEASE, Lease"})
+    void aClientLeavesAfterTheLongerOfTheTwoTimesInTheManual(Kind kind, String row) throws IOException {
+        String line = Files.readAllLines(Path.of("docs/failures.md")).stream()
+                .filter(each -> each.startsWith("| " + row))
+                .findFirst()
+                .orElseThrow();
+        List<Long> timesMs = Pattern.compile("(\\d+) s")
+                .matcher(line)
+                .results()
+                .map(time -> 1_000 * Long.parseLong(time.group(1)))
+                .toList();
+        Cause own = kind == Kind.LEASE ? Cause.NO_HEARTBEAT : Cause.STREAM_BROKE;
+        EvictionRule rule = ruleOf(Map.of());
+        for (Cause cause : List.of(own, Cause.RESTORED, Cause.MEMBER_LOST)) {
+            for (Set<Fact> facts : Sets.powerSet(Set.of(Fact.MASS, Fact.UNREACHABLE))) {
+                Case accepting = new Case(kind, cause, Ports.ACCEPT, facts);
+                long graceMs = cause == Cause.MEMBER_LOST ? accepting.graceMs() : timesMs.get(0);
+                long returnMs = timesMs.get(facts.contains(Fact.MASS) ? 2 : 1);
+
+                assertThat(accepting.leavesAtMs(rule, 0, null))
+                        .as("%s", accepting)
+                        .isEqualTo(Math.max(graceMs, returnMs));
+                assertThat(new Case(kind, cause, Ports.UNKNOWN, facts).leavesAtMs(rule, 0, null))
+                        .isEqualTo(graceMs);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "QUICK_NACOS, RESTORED, STARTING, 90000, '', 110000",
+        "NACOS, STREAM_BROKE, MINORITY, 90000, '', 130000",
+        "LEASE, NO_HEARTBEAT, MINORITY, 90000, '', 120000",
+        "SESSION, STREAM_BROKE, MINORITY, 90000, '', 90000",
+        "SESSION, STREAM_BROKE, MINORITY, 90000, MASS, 150000",
+        "QUICK_NACOS, MEMBER_LOST, MINORITY, 10000, '', 30000",
+        "SESSION, RESTORED, STARTING, 590000, MASS, 600000"
+    })
+    void theReturnTimeBeginsWhenAHoldEnds(
+            Kind kind, Cause cause, Fact hold, long heldMs, String later, long leavesAtMs) {
+        EvictionRule rule = ruleOf(Map.of());
+        Verdict held = new Case(kind, cause, Ports.ACCEPT, Set.of(hold)).decide(rule, heldMs, null);
+
+        assertThat(new Case(kind, cause, Ports.ACCEPT, facts(later)).leavesAtMs(rule, heldMs, held))
+                .isEqualTo(leavesAtMs);
     }
 
     @ParameterizedTest
@@ -211,30 +195,31 @@ class EvictionRuleTest {
         "MAX_GRACE_PERIOD, 20s, SESSION, STREAM_BROKE, EXPIRED",
         "NACOS_GRACE_PERIOD, 10s, NACOS, STREAM_BROKE, EXPIRED",
         "NACOS_GRACE_PERIOD, 10s, QUICK_NACOS, STREAM_BROKE, EXPIRED",
-        "NACOS_GRACE_PERIOD, 45s, NACOS, STREAM_BROKE, OUTAGE",
-        "NACOS_GRACE_PERIOD, 10s, SESSION, STREAM_BROKE, OUTAGE",
+        "NACOS_GRACE_PERIOD, 45s, NACOS, STREAM_BROKE, MASS_DISCONNECT",
+        "NACOS_GRACE_PERIOD, 10s, SESSION, STREAM_BROKE, MASS_DISCONNECT",
         "NODE_LOSS_GRACE, 5s, SESSION, MEMBER_LOST, EXPIRED",
-        "NODE_LOSS_GRACE, 20s, SESSION, MEMBER_LOST, OUTAGE",
+        "NODE_LOSS_GRACE, 20s, SESSION, MEMBER_LOST, MASS_DISCONNECT",
         "PARTITION_GRACE, 20s, SESSION, MEMBER_LOST, EXPIRED",
         "STARTUP_GRACE, 2s, SESSION, RESTORED, EXPIRED",
-        "STARTUP_GRACE, 2s, SESSION, STREAM_BROKE, OUTAGE",
+        "STARTUP_GRACE, 2s, SESSION, STREAM_BROKE, MASS_DISCONNECT",
         "MAX_STARTUP_GRACE, 20s, SESSION, RESTORED, EXPIRED",
         "SELF_PRESERVATION_WINDOW, 20s, SESSION, STREAM_BROKE, EXPIRED"
     })
-    void anOutageProlongsNoTimeThatAnOperatorHasShortened(
+    void aMassDisconnectProlongsNoTimeThatAnOperatorHasShortened(
             Setting setting, String value, Kind kind, Cause cause, Reason expected) {
-        Case given = new Case(kind, cause, Ports.ACCEPT, Set.of(Fact.OUTAGE), 25_000);
-        assertThat(given.decide(ruleOf(Map.of(setting, value))).reason()).isEqualTo(expected);
+        Case given = new Case(kind, cause, Ports.ACCEPT, Set.of(Fact.MASS));
+        assertThat(given.decide(ruleOf(Map.of(setting, value)), 25_000, null).reason())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({
         "'', STREAM_BROKE, false, 20000",
         "'', RESTORED, false, 20000",
-        "'', MEMBER_LOST, false, 35000",
+        "'', MEMBER_LOST, false, 20000",
         "'', MEMBER_LOST, true, 60000",
         "40s, STREAM_BROKE, false, 40000",
-        "40s, MEMBER_LOST, true, 100000",
+        "40s, MEMBER_LOST, true, 60000",
         "10s, STREAM_BROKE, false, 10000"
     })
     void aQuickNacosClientGetsLessUnlessAnOperatorHasSetTheTime(
@@ -244,12 +229,8 @@ class EvictionRuleTest {
         EvictionRule rule = config.with(Setting.PORT, 8_000).node().checks().rule();
         Set<Fact> facts = isUnreachable ? Set.of(Fact.UNREACHABLE) : Set.of();
 
-        assertThat(Stream.of(leavesAtMs - 1, leavesAtMs))
-                .map(forMs -> new Case(Kind.QUICK_NACOS, cause, Ports.ACCEPT, facts, forMs)
-                        .decide(rule)
-                        .reason()
-                        .removes())
-                .containsExactly(false, true);
+        assertThat(new Case(Kind.QUICK_NACOS, cause, Ports.ACCEPT, facts).leavesAtMs(rule, 0, null))
+                .isEqualTo(leavesAtMs);
     }
 
     @ParameterizedTest
@@ -277,7 +258,7 @@ class EvictionRuleTest {
             long timeoutMs, boolean isFrozen, long forMs, Reason expected) {
         Situation member = new Situation(false, false, false, false, isFrozen ? Situation.WHILE_FROZEN : 60_000, false);
         Missing lease =
-                new Missing(Kind.LEASE, Cause.NO_HEARTBEAT, forMs, timeoutMs, timeoutMs, 0, false, false, false);
+                new Missing(Kind.LEASE, Cause.NO_HEARTBEAT, forMs, timeoutMs, timeoutMs, null, false, false, false);
 
         assertThat(EvictionRule.DEFAULT
                         .decide(member, lease, false, Ports.ACCEPT, 0)

@@ -131,9 +131,9 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
                 : info.process();
     }
 
-    /** The ID that all SDK clients of the client's process report, or empty. */
-    public String processId() {
-        return info.process();
+    /** The client's {@linkplain ClientInfo#host trusted IP address}; empty if its member has not reported it. */
+    public String host() {
+        return info.host();
     }
 
     /** The client's library and its version, or empty. */
@@ -141,7 +141,7 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return info.sdk();
     }
 
-    /** A short grace period that the client's user has set, which no outage prolongs; otherwise null. */
+    /** A short grace period that the client's user has set, which no mass disconnect prolongs; otherwise null. */
     public final @Nullable Long chosenGraceMs() {
         return chosenGraceMs;
     }

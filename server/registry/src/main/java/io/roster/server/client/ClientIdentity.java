@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param ports see {@link Reachability#accepted}
  * @param missingProcess its {@link Client#process} while it has no stream to its member; otherwise empty
  * @param chosenGraceMs see {@link Client#chosenGraceMs()}
- * @param processId see {@link Client#processId}
+ * @param processId see {@link ClientInfo#process}. Only members of 0.8 use it
  * @param library its {@link Client#library} if it is a Nacos gRPC client; otherwise empty
+ * @param host see {@link Client#host}
  */
 public record ClientIdentity(
         String id,
@@ -27,7 +28,8 @@ public record ClientIdentity(
         String missingProcess,
         @Nullable Long chosenGraceMs,
         String processId,
-        String library) {
+        String library,
+        String host) {
 
     public ClientIdentity {
         if (id.isEmpty() || (session != null && IpPortBasedClient.isIdOfAddress(id))) {
@@ -52,7 +54,8 @@ public record ClientIdentity(
                 client.reachability().accepted(),
                 client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "",
                 client.chosenGraceMs(),
-                client.processId(),
-                isLeased || session != null ? "" : client.library());
+                client.info().process(),
+                isLeased || session != null ? "" : client.library(),
+                client.host());
     }
 }

@@ -2,26 +2,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
-import io.roster.server.client.Absence.State;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the instances of a missing client stay listed. It is a pure function, and the table in
- * {@code failures.md} is its test. Self-preservation may still suspend the eviction of a client that has not crashed.
+ * Decides whether the instances of a missing client stay listed, in the five steps of {@code failures.md}. It is a pure
+ * function. Self-preservation may still suspend the eviction of a client that has not crashed.
  *
- * @param nacosGraceMs how long a Nacos client stays after its other times while its port accepts connections
+ * @param nacosGraceMs the return time of a Nacos gRPC client
  * @param isNacosGraceSet whether an operator has set that time, which then applies to all Nacos clients
- * @param outageMs for each cause, how long a client stays in an outage; 0 if the operator has asked for less
+ * @param massDisconnectMs for each cause, the return time in a mass disconnect; 0 if the operator has asked for less
+ * @param maxStartupMs the time after a restart beyond which no mass disconnect keeps a restored client
  */
-public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause, Long> outageMs) {
+public record EvictionRule(
+        long nacosGraceMs, boolean isNacosGraceSet, Map<Cause, Long> massDisconnectMs, long maxStartupMs) {
 
     /** What the SDK asks for if its user has set nothing. Before 0.7, it did not say whether that was so. */
     public static final long DEFAULT_GRACE_MS = 5_000;
 
     public static final EvictionRule DEFAULT = new EvictionRule(
-            40_000, false, Map.of(Cause.STREAM_BROKE, 60_000L, Cause.MEMBER_LOST, 60_000L, Cause.RESTORED, 60_000L));
+            40_000,
+            false,
+            Map.of(Cause.STREAM_BROKE, 60_000L, Cause.MEMBER_LOST, 60_000L, Cause.RESTORED, 60_000L),
+            600_000);
 
-    /** A reconnect has succeeded when it has lasted for this time. The server needs up to 25 s to notice a silent client. */
+    /** A reconnect has succeeded when it has lasted for this time. That is well beyond the 12 s in which a silent client is noticed. */
     public static final long STEADY_MS = 30_000;
 
     /** A firewall's REJECT looks like a crash. A member needs up to 3 s to find out that it is in the minority. */
@@ -30,7 +35,7 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
     /** Longer than a server needs to replace a silent connection to another member. */
     private static final long REPLICATION_MS = 15_000;
 
-    /** The time for the Nacos clients that {@link NacosLibraries#returnsQuickly return quickly}. */
+    /** The return time of the Nacos clients that {@link NacosLibraries#returnsQuickly return quickly}. */
     private static final long QUICK_NACOS_GRACE_MS = 20_000;
 
     /** The heartbeat timeout of Nacos. Clients with a longer one, such as Eureka's, also wait longer for a response. */
@@ -64,7 +69,7 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
     public enum Ports {
         /** One of them accepts connections. This is also assumed until the first probe has a result. */
         ACCEPT,
-        /** All accepted connections before, and refuse them now. Or another service has taken one of them. */
+        /** All accepted connections before, and refuse them now. */
         REFUSE,
         /** Anything else, also if the client is exempt from crash detection. */
         UNKNOWN
@@ -72,32 +77,21 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
 
     /** Why the instances stay or leave. */
     public enum Reason {
-        CRASHED(State.EVICTED),
-        STARTUP_GRACE(State.AWAITED),
-        GRACE_PERIOD(State.AWAITED),
-        PAUSE(State.AWAITED),
-        MINORITY(State.AWAITED),
-        RECONNECTING(State.AWAITED),
-        REPLICATION_LATE(State.AWAITED),
-        MEMBER_SILENT(State.RUNNING),
-        LEASE_RUNNING(State.RUNNING),
-        OUTAGE(State.RUNNING),
-        NACOS_GRACE(State.RUNNING),
-        EXPIRED(State.EVICTED);
-
-        private final State state;
-
-        Reason(State state) {
-            this.state = state;
-        }
-
-        /** The state of an absence with this reason. */
-        public State state() {
-            return state;
-        }
+        CRASHED,
+        STARTUP_GRACE,
+        GRACE_PERIOD,
+        PAUSE,
+        MINORITY,
+        RECONNECTING,
+        REPLICATION_LATE,
+        MEMBER_SILENT,
+        LEASE_RUNNING,
+        MASS_DISCONNECT,
+        NACOS_GRACE,
+        EXPIRED;
 
         public boolean removes() {
-            return state == State.EVICTED;
+            return this == CRASHED || this == EXPIRED;
         }
     }
 
@@ -106,9 +100,8 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
      *
      * @param forMs how long it has been missing; {@link Long#MAX_VALUE} if it cannot return, as after ForgetMember
      * @param graceMs its grace period, that of its lost member, or its heartbeat timeout
-     * @param limitMs the time beyond which no outage keeps it: a short grace period that a user has set, or a delete
-     *     timeout
-     * @param lateMs see {@link Absence#lateMs}
+     * @param limitMs the delete timeout of a lease. For a stream, the time beyond which no mass disconnect keeps it
+     * @param previous the last verdict in this absence, or null before the first one
      * @param isAfterPause whether it may have left because this server was paused
      * @param isReconnecting whether it had only just returned after a restart or a failover
      * @param isReplaced whether other clients have registered all its instances since
@@ -119,7 +112,7 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
             long forMs,
             long graceMs,
             long limitMs,
-            long lateMs,
+            @Nullable Verdict previous,
             boolean isAfterPause,
             boolean isReconnecting,
             boolean isReplaced) {}
@@ -128,76 +121,99 @@ public record EvictionRule(long nacosGraceMs, boolean isNacosGraceSet, Map<Cause
      * The decision.
      *
      * @param keepMs how much longer the reason holds; 0 if it holds as long as the situation does, or removes
+     * @param heldMs how long the client had been missing when step 2 last held it. Its return time begins there
      */
-    public record Verdict(Reason reason, long keepMs) {}
+    public record Verdict(Reason reason, long keepMs, long heldMs) {}
 
     /**
-     * Returns the first reason that applies.
+     * Returns the verdict of the first step that applies.
      *
-     * @param isOutage whether other processes went missing with the client, and one of its services lost most instances
+     * @param isMassDisconnect whether the client gets the extra time of a mass disconnect
      * @param portsForMs how long the probes have shown this result
      */
-    public Verdict decide(Situation member, Missing client, boolean isOutage, Ports ports, long portsForMs) {
+    public Verdict decide(Situation member, Missing client, boolean isMassDisconnect, Ports ports, long portsForMs) {
+        // Step 1: it has crashed.
         if (ports == Ports.REFUSE
                 && (client.cause != Cause.MEMBER_LOST || (!member.isInMinority() && portsForMs >= MINORITY_KNOWN_MS))) {
-            return new Verdict(Reason.CRASHED, 0);
+            return new Verdict(Reason.CRASHED, 0, 0);
         }
-        if (client.cause == Cause.RESTORED && member.isStarting()) {
-            return new Verdict(Reason.STARTUP_GRACE, 0);
+        // Step 2: the server doubts itself. A running grace period is named first, because it has a known end.
+        Reason hold = holdOf(member, client);
+        long heldMs = hold == null ? heldBeforeMs(client) : client.forMs;
+        if (client.forMs < client.graceMs && hold != Reason.STARTUP_GRACE) {
+            return new Verdict(Reason.GRACE_PERIOD, client.graceMs - client.forMs, heldMs);
         }
-        long leftMs = client.graceMs - client.forMs;
+        if (hold != null) {
+            return new Verdict(hold, 0, heldMs);
+        }
+        // Step 3: it is replaced. The two steps after it need a port that accepts connections.
+        if (client.isReplaced || ports != Ports.ACCEPT) {
+            return new Verdict(Reason.EXPIRED, 0, heldMs);
+        }
+        // Step 4: its heartbeat may hang at a silent member.
+        if (client.kind == Kind.LEASE && client.forMs < hangMs(member, client)) {
+            return new Verdict(Reason.MEMBER_SILENT, 0, heldMs);
+        }
+        // Step 5: its return time may be longer than the grace period.
+        long usedMs = client.forMs - heldMs;
+        long massLeftMs = isMassDisconnect ? massDisconnectLeftMs(client, usedMs) : 0;
+        long leftMs = returnMs(client) - usedMs;
+        if (massLeftMs > Math.max(0, leftMs)) {
+            return new Verdict(Reason.MASS_DISCONNECT, massLeftMs, heldMs);
+        }
         if (leftMs > 0) {
-            return new Verdict(Reason.GRACE_PERIOD, leftMs);
+            return new Verdict(client.kind.isNacos() ? Reason.NACOS_GRACE : Reason.LEASE_RUNNING, leftMs, heldMs);
+        }
+        return new Verdict(Reason.EXPIRED, 0, heldMs);
+    }
+
+    private static @Nullable Reason holdOf(Situation member, Missing client) {
+        if (client.cause == Cause.RESTORED && member.isStarting()) {
+            return Reason.STARTUP_GRACE;
         }
         if (client.isAfterPause && client.cause != Cause.MEMBER_LOST) {
-            return new Verdict(Reason.PAUSE, 0);
+            return Reason.PAUSE;
         }
         if (client.isReplaced) {
-            return new Verdict(Reason.EXPIRED, 0);
+            // A Nacos client reconnects under a new ID each time, so its old IDs would pile up during a long hold.
+            return null;
         }
         if (member.isInMinority() && client.forMs != Long.MAX_VALUE) {
-            return new Verdict(Reason.MINORITY, 0);
+            return Reason.MINORITY;
         }
         if (client.isReconnecting && member.expectsReconnects()) {
-            return new Verdict(Reason.RECONNECTING, 0);
+            return Reason.RECONNECTING;
         }
-        if (member.isReplicationLate()
-                && client.cause == Cause.STREAM_BROKE
+        boolean mayHaveMoved = client.cause == Cause.STREAM_BROKE
                 && client.graceMs > 0
-                && leftMs + REPLICATION_MS > 0) {
-            return new Verdict(Reason.REPLICATION_LATE, leftMs + REPLICATION_MS);
-        }
-        return ports == Ports.ACCEPT ? decideForRunning(member, client, isOutage) : new Verdict(Reason.EXPIRED, 0);
+                && client.forMs < client.graceMs + REPLICATION_MS;
+        return member.isReplicationLate() && mayHaveMoved ? Reason.REPLICATION_LATE : null;
     }
 
-    private Verdict decideForRunning(Situation member, Missing client, boolean isOutage) {
-        if (client.kind == Kind.LEASE && member.hangMs() == Situation.WHILE_FROZEN) {
-            return new Verdict(Reason.MEMBER_SILENT, 0);
-        }
-        long hangMs = (long) (member.hangMs() * Math.max(1, client.graceMs / USUAL_TIMEOUT_MS));
-        if (client.kind == Kind.LEASE && client.forMs < hangMs) {
-            return new Verdict(Reason.MEMBER_SILENT, hangMs - client.forMs);
-        }
-        if (client.kind == Kind.LEASE && client.cause != Cause.MEMBER_LOST && client.forMs < client.limitMs) {
-            return new Verdict(Reason.LEASE_RUNNING, client.limitMs - client.forMs);
-        }
-        boolean isShortened = client.kind.isNacos() && nacosGraceMs < DEFAULT.nacosGraceMs;
-        long leftMs = Math.min(outageMs.getOrDefault(client.cause, 0L), client.limitMs) - client.forMs;
-        if (isOutage && !isShortened && leftMs > 0) {
-            return new Verdict(Reason.OUTAGE, leftMs);
-        }
-        if (client.kind.isNacos() && client.lateMs < returnMs(client)) {
-            return new Verdict(Reason.NACOS_GRACE, returnMs(client) - client.lateMs);
-        }
-        return new Verdict(Reason.EXPIRED, 0);
+    /** The time of a lost member's clients can begin anew, and is then shorter than at the last hold. */
+    private static long heldBeforeMs(Missing client) {
+        return client.previous == null ? 0 : Math.min(client.previous.heldMs, client.forMs);
     }
 
-    /** The time of a Nacos client after its grace period. For a quick one, the grace period of a partition is enough. */
+    private static long hangMs(Situation member, Missing lease) {
+        // The cast leaves Situation.WHILE_FROZEN as it is.
+        return (long) (member.hangMs() * Math.max(1, lease.graceMs / USUAL_TIMEOUT_MS));
+    }
+
     private long returnMs(Missing client) {
-        if (client.kind == Kind.NACOS || isNacosGraceSet) {
-            return nacosGraceMs;
+        return switch (client.kind) {
+            case SESSION -> 0;
+            case QUICK_NACOS -> isNacosGraceSet ? nacosGraceMs : QUICK_NACOS_GRACE_MS;
+            case NACOS -> nacosGraceMs;
+            case LEASE -> client.limitMs;
+        };
+    }
+
+    private long massDisconnectLeftMs(Missing client, long usedMs) {
+        if (client.kind == Kind.LEASE || (client.kind.isNacos() && nacosGraceMs < DEFAULT.nacosGraceMs)) {
+            return 0;
         }
-        boolean hadLongGrace = client.cause == Cause.MEMBER_LOST && client.forMs - client.lateMs >= nacosGraceMs;
-        return hadLongGrace ? 0 : QUICK_NACOS_GRACE_MS;
+        long limitMs = client.cause == Cause.RESTORED ? Math.min(client.limitMs, maxStartupMs) : client.limitMs;
+        return Math.min(massDisconnectMs.getOrDefault(client.cause, 0L) - usedMs, limitMs - client.forMs);
     }
 }

@@ -14,7 +14,7 @@ public final class RemoteClient extends Client {
     private final RemoteClients home;
     private final boolean isLeased;
     private final @Nullable SessionHash session;
-    private volatile String processId = "";
+    private volatile String host = "";
     private volatile String library = "";
     private volatile String missingProcess = "";
 
@@ -47,8 +47,8 @@ public final class RemoteClient extends Client {
     }
 
     @Override
-    public String processId() {
-        return processId;
+    public String host() {
+        return host;
     }
 
     @Override
@@ -56,9 +56,9 @@ public final class RemoteClient extends Client {
         return library;
     }
 
-    /** Takes what identifies the client's software. */
+    /** Takes the client's address and library. */
     void describe(ClientIdentity reported) {
-        processId = reported.processId();
+        host = reported.host();
         library = reported.library();
     }
 

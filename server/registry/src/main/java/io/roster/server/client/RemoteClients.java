@@ -28,7 +28,6 @@ public final class RemoteClients {
     private final ConcurrentMap<SessionHash, RemoteClient> sessions = new ConcurrentHashMap<>();
     private final SliceDigests digests = new SliceDigests();
     private volatile boolean isConnected;
-    private volatile boolean hasEnded;
     private volatile long heardMs = Long.MAX_VALUE;
     private volatile @Nullable Loss loss;
     private volatile GracePeriods.Listener missing = (client, absence, graceMs, message) -> {};
@@ -87,15 +86,6 @@ public final class RemoteClients {
     /** The time of the last message before the connection ended; {@link Long#MAX_VALUE} if none has ended. */
     public long heardMs() {
         return heardMs;
-    }
-
-    /** Whether the run is known to have stopped or crashed. Its clients have then noticed that at once. */
-    public boolean hasEnded() {
-        return hasEnded;
-    }
-
-    public void hasEnded(boolean isKnown) {
-        hasEnded = isKnown;
     }
 
     /** Null unless the clients are missing. */
@@ -166,7 +156,8 @@ public final class RemoteClients {
 
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), "", null, "", ""), this, info, 0);
+        return new RemoteClient(
+                new ClientIdentity(id, "", false, null, "", Map.of(), "", null, "", "", ""), this, info, 0);
     }
 
     /** The client with this id, or null. */

@@ -21,7 +21,7 @@ final class VerdictTexts {
             case RECONNECTING -> ListingText.KEPT_WHILE_RECONNECTING.of();
             case REPLICATION_LATE, MEMBER_SILENT -> ListingText.KEPT_FOR_SILENT_MEMBER.of();
             case LEASE_RUNNING, NACOS_GRACE -> ListingText.KEPT_WHILE_RUNNING.of(leftS);
-            case OUTAGE -> ListingText.KEPT_IN_OUTAGE.of(leftS);
+            case MASS_DISCONNECT -> ListingText.KEPT_IN_OUTAGE.of(leftS);
             case CRASHED -> ListingText.CLIENT_HAS_CRASHED.of();
             case EXPIRED -> ListingText.CLIENT_IS_LOST.of();
         };

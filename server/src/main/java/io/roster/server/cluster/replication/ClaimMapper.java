@@ -146,7 +146,8 @@ public final class ClaimMapper {
                 client.getMissingProcess(),
                 client.hasChosenGraceMs() ? (Long) client.getChosenGraceMs() : null,
                 client.getProcessId(),
-                client.getLibrary());
+                client.getLibrary(),
+                client.getHost());
     }
 
     static ReplicatedClient replicated(ClientIdentity client) {
@@ -158,7 +159,8 @@ public final class ClaimMapper {
                 .addAllPorts(StoredMapper.ports(client.ports()))
                 .setMissingProcess(client.missingProcess())
                 .setProcessId(client.processId())
-                .setLibrary(client.library());
+                .setLibrary(client.library())
+                .setHost(client.host());
         Optional.ofNullable(client.chosenGraceMs()).ifPresent(message::setChosenGraceMs);
         if (client.session() != null) {
             message.setSession(ByteString.copyFrom(client.session().bytes()));

@@ -108,7 +108,6 @@ final class LostRuns {
     /** The member has restarted. */
     void addEarlierRun(Mirror run) {
         earlier.put(run, loop.nowMs());
-        run.clients().hasEnded(true);
     }
 
     /** The member will not return: its clients end at the next check. */
@@ -143,9 +142,6 @@ final class LostRuns {
         long graceMs =
                 hasEnded ? lossGraceMs : Math.max(lossGraceMs, context.config().partitionGraceMs());
         boolean isLate = present != null && isLost && publish(present, lostMs, graceMs);
-        if (present != null) {
-            present.clients().hasEnded(hasEnded);
-        }
         if (present != null && !isLost) {
             present.clients().loss(null);
         }

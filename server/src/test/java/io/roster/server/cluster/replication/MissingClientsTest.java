@@ -34,6 +34,7 @@ class MissingClientsTest {
 
     private final TestCluster cluster = new TestCluster(3, new Random(1));
     private final List<FakeProber> probers = new ArrayList<>();
+    private final List<StreamClient> nacosClients = new ArrayList<>();
 
     @BeforeEach
     void startProbes() {
@@ -57,9 +58,12 @@ class MissingClientsTest {
         for (String address : addresses) {
             switch (kind) {
                 case SESSION -> cluster.node(0).provider(address, 5_000).registers("s", address);
-                case NACOS -> cluster.node(0).providerWithoutSession(address).registers("s", address);
-                case QUICK_NACOS ->
-                    cluster.node(0).nacosProvider("Nacos-Java-Client:v2.5.1").registers("s", address);
+                case NACOS, QUICK_NACOS -> {
+                    StreamClient client =
+                            cluster.node(0).nacosProvider(kind == Kind.NACOS ? "" : "Nacos-Java-Client:v2.5.1");
+                    client.registers("s", address);
+                    nacosClients.add(client);
+                }
                 case LEASE -> cluster.node(0).beater(address).registers("s", address);
             }
         }
@@ -220,7 +224,8 @@ class MissingClientsTest {
     void runningClientsStayAfterARestart(Kind kind) {
         register(kind, A, B);
         restart();
-        assertListedAfter(59_000, A, B);
+        // The return time begins after the startup grace of 10 s.
+        assertListedAfter(69_000, A, B);
         assertListedAfter(4_000);
     }
 
@@ -266,8 +271,29 @@ class MissingClientsTest {
         register(Kind.QUICK_NACOS, A);
         loseMember(restarts);
 
-        assertListedAfter(25_000, A, B, C);
-        assertListedAfter(12_000, B, C);
+        assertListedAfter(restarts ? 29_000 : 19_000, A, B, C);
+        assertListedAfter(4_000, B, C);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QUICK_NACOS, 20000", "NACOS, 40000", "LEASE, 30000"})
+    void aMinorityOfNinetySecondsDoesNotUseUpTheReturnTime(Kind kind, long returnMs) {
+        provider(0, "s", B);
+        provider(0, "s", C);
+        register(kind, A);
+        cluster.cut(0, 1, true);
+        cluster.cut(0, 2, true);
+        cluster.pass(8_000);
+        nacosClients.forEach(StreamClient::losesStream);
+        cluster.pass(90_000);
+
+        cluster.cut(0, 1, false);
+        cluster.cut(0, 2, false);
+
+        // Leases are checked every 5 s.
+        cluster.pass(returnMs - 5_000);
+        assertThat(cluster.node(0).list("s")).containsExactly(A, B, C);
+        assertListedAfter(15_000, B, C);
     }
 
     private void loseMember(boolean restarts) {

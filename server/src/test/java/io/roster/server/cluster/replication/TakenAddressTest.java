@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** All ports accept connections here, and the clients of the service go missing together. So only a crash removes one. */
+/** All ports accept connections here, and the clients of the service go missing together. So each stays for 60 s, unless its address counts as taken. */
 class TakenAddressTest {
 
     private static final String A = "10.0.0.1:80";
     private static final String B = "10.0.0.2:80";
-    private static final String PYTHON = "Nacos-Python-Client:v3.2.0";
 
     private final TestCluster cluster = new TestCluster(3, new Random(1));
     private final List<StreamClient> streams = new ArrayList<>();
@@ -74,16 +74,16 @@ class TakenAddressTest {
         }
     }
 
-    /** Something happens 3 s after the clients have gone silent. Returns after 25 s. */
+    /** Something happens 3 s after the clients have gone silent. They go missing after 12 s, and this returns then. */
     private void duringSilence(Runnable event) {
         cluster.pass(3_000);
         event.run();
         cluster.pass(9_000);
         loseStreams(12_000);
-        cluster.pass(13_000);
     }
 
-    private void assertListed(String... addresses) {
+    private void assertListedAfter(long ms, String... addresses) {
+        cluster.pass(ms);
         IntStream.range(0, 3)
                 .filter(cluster::isRunning)
                 .forEach(member -> assertThat(cluster.node(member).list("s")).containsExactly(addresses));
@@ -91,100 +91,71 @@ class TakenAddressTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SESSION, SESSION, 0",
-        "SESSION, NACOS, 1",
-        "NACOS, SESSION, 1",
-        "NACOS, NACOS, 0",
-        "QUICK_NACOS, QUICK_NACOS, 2",
-        "LEASE, SESSION, 1",
-        "LEASE, NACOS, 0"
+        "SESSION, SESSION, 0, 5000",
+        "SESSION, NACOS, 1, 5000",
+        "NACOS, SESSION, 1, 40000",
+        "NACOS, NACOS, 0, 40000",
+        "QUICK_NACOS, QUICK_NACOS, 2, 20000"
     })
-    void anAddressThatAnotherServiceHasTakenCountsAsACrash(Kind dead, Kind successor, int member) {
+    void aClientWhoseAddressIsTakenGetsItsNormalTimeAndNoMore(Kind dead, Kind successor, int member, long normalMs) {
         registerBoth(dead);
 
         duringSilence(() -> register(cluster.node(member), successor, "t", A));
 
-        assertListed(B);
+        assertListedAfter(normalMs - 500, A, B);
+        assertListedAfter(1_500, B);
         assertThat(cluster.node(2).list("t")).containsExactly(A);
     }
 
     @ParameterizedTest
-    @CsvSource({"SESSION, 0", "NACOS, 1", "LEASE, 0", "LEASE, 1"})
-    void theSuccessorMayHaveALease(Kind dead, int member) {
-        registerBoth(dead);
+    @ValueSource(ints = {0, 1})
+    void theSuccessorMayHaveALease(int member) {
+        registerBoth(Kind.SESSION);
 
         duringSilence(() -> cluster.node(member).beater("next").registers("t", A));
 
-        assertListed(B);
-        assertThat(cluster.node(2).list("t")).containsExactly(A);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void itAlsoCountsAfterTheLossOfAMember(Kind kind) {
-        registerBoth(kind);
-        cluster.cut(0, 1, true);
-        cluster.cut(0, 2, true);
-        cluster.kill(0);
-        cluster.pass(1_000);
-
-        register(cluster.node(1), Kind.NACOS, "t", A);
-        cluster.pass(14_000);
-
-        assertListed(B);
+        assertListedAfter(6_000, B);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "SESSION, false",
-        "QUICK_NACOS, false",
-        "LEASE, false",
-        "SESSION, true",
-        "QUICK_NACOS, true",
-        "LEASE, true"
+        "shop, 10.9.9.9, 0, true",
+        "shop, 10.9.9.9, 1, true",
+        "billing, 10.0.0.1, 0, true",
+        "billing, 10.0.0.1, 1, true",
+        "billing, 10.9.9.9, 0, false",
+        "billing, 10.9.9.9, 1, false",
+        "'', 10.9.9.9, 1, false"
     })
-    void itCountsIfTheMemberEndsBeforeItHasNoticedTheSilence(Kind kind, boolean restarts) {
-        registerBoth(kind);
-        register(cluster.node(1), Kind.NACOS, "t", A);
-        cluster.pass(2_000);
-        cluster.kill(0);
-        cluster.pass(4_000);
-        if (restarts) {
-            cluster.start(0);
+    void onlyTheAddressItselfAndTheMissingClientsAccountAreBelieved(
+            String account, String host, int member, boolean isBelieved) {
+        for (String address : List.of(A, B)) {
+            StreamClient client = cluster.node(0).providerOf("shop", "10.0.0.7");
+            client.registers("s", address);
+            streams.add(client);
         }
+        cluster.pass(3_000);
 
-        cluster.pass(8_000);
+        duringSilence(() -> cluster.node(member).providerOf(account, host).registers("t", A));
 
-        assertThat(cluster.node(2).list("s")).containsExactly(B);
+        assertListedAfter(41_000, isBelieved ? new String[] {B} : new String[] {A, B});
     }
 
     @Test
-    void aSlowClientOfAnEndedMemberKeepsItsTimeBesideANewService() {
-        registerBoth(Kind.NACOS);
-        register(cluster.node(1), Kind.SESSION, "t", A);
-        cluster.pass(2_000);
+    void itAlsoCountsAfterTheLossOfAMemberButLeavesTheGracePeriodWhole() {
+        registerBoth(Kind.SESSION);
         cluster.kill(0);
+        cluster.pass(1_000);
 
-        cluster.pass(30_000);
+        register(cluster.node(1), Kind.NACOS, "t", A);
 
-        assertListed(A, B);
+        assertListedAfter(13_000, A, B);
+        assertListedAfter(4_000, B);
     }
 
     @Test
-    void leasesThatFallSilentTogetherDoNotTakeEachOthersAddress() {
-        cluster.node(0).beater(A).registers("s", A);
-        cluster.pass(100);
-        cluster.node(0).beater(A).registers("t", A);
-
-        cluster.pass(28_000);
-
-        assertListed(A);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void itAlsoCountsAfterARestartButNotForRestoredNeighbors(Kind kind) {
-        registerBoth(kind);
+    void itAlsoCountsAfterARestartButLeavesTheStartupGraceWhole() {
+        registerBoth(Kind.SESSION);
         register(cluster.node(0), Kind.NACOS, "neighbor", B);
         cluster.pass(500);
         TestCluster.Disk disk = cluster.save(0);
@@ -195,108 +166,95 @@ class TakenAddressTest {
 
         register(cluster.node(0), Kind.NACOS, "t", A);
         register(cluster.node(0), Kind.NACOS, "neighbor", B);
-        cluster.pass(8_000);
 
-        assertListed(B);
+        assertListedAfter(9_000, A, B);
+        assertListedAfter(4_000, B);
     }
 
     @ParameterizedTest
-    @CsvSource({"SESSION, 0", "NACOS, 1", "LEASE, 0", "LEASE, 1"})
-    void aServiceThatReturnsToItsAddressDoesNotCount(Kind kind, int member) {
-        registerBoth(kind);
-        StreamClient evicted = register(cluster.node(member), Kind.NACOS, "t", A);
-        register(cluster.node(member), Kind.NACOS, "t", B);
-        cluster.pass(500);
-        cluster.node(0).beater(A).beats("s", A);
-        cluster.node(0).beater(B).beats("s", B);
-        cluster.pass(500);
-        evicted.leaves();
+    @EnumSource
+    void aLeaseKeepsItsWholeTime(Kind successor) {
+        registerBoth(Kind.LEASE);
 
-        duringSilence(() -> {
-            register(cluster.node(2), Kind.NACOS, "t", A);
-            register(cluster.node(2), Kind.NACOS, "t", B);
-        });
+        register(cluster.node(1), successor, "t", A);
 
-        assertListed(A, B);
+        assertListedAfter(26_000, A, B);
     }
 
+    /** A heartbeat thread that hangs at a lost member registers its expired leases again, one after the other. */
     @Test
-    void aServiceThatHadTheAddressBeforeTheMissingClientCounts() {
-        register(cluster.node(1), Kind.NACOS, "t", A).leaves();
+    void leasesOfOneProcessDoNotTakeEachOthersAddress() {
+        cluster.node(0).beater(A).registers("s", A);
+        for (int service = 0; service < 9; service++) {
+            assertListedAfter(3_000, A);
+            cluster.node(1).beater(A).registers("t" + service, A);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SESSION", "QUICK_NACOS"})
+    void aSecondClientOfTheProcessRemovesNothingWhileTheFirstFailsOver(Kind kind) {
+        register(cluster.node(0), kind, "s", A);
+        cluster.pass(3_000);
+        cluster.kill(0);
         cluster.pass(1_000);
-        registerBoth(Kind.NACOS);
 
-        duringSilence(() -> register(cluster.node(1), Kind.NACOS, "t", A));
+        register(cluster.node(1), kind, "t", A);
 
-        assertListed(B);
+        assertListedAfter(13_000, A);
     }
 
     @Test
-    void aServiceThatCameWhileTheClientWasHeardDoesNotCount() {
-        registerBoth(Kind.NACOS);
+    void aServiceThatListsTheAddressAlreadyDoesNotCount() {
+        registerBoth(Kind.SESSION);
         register(cluster.node(1), Kind.NACOS, "t", A);
         cluster.pass(1_000);
 
-        duringSilence(() -> {});
+        duringSilence(() -> {
+            register(cluster.node(2), Kind.NACOS, "t", A);
+            register(cluster.node(2), Kind.NACOS, "t", A + "/other");
+            register(cluster.node(2), Kind.NACOS, "t", "10.0.0.9:80");
+        });
 
-        assertListed(A, B);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0", "1"})
-    void anSdkClientOfTheSameProcessDoesNotCount(int member) {
-        registerBoth(Kind.SESSION);
-
-        duringSilence(() -> cluster.node(member).providerInProcess("s@" + A).registers("t", A));
-
-        assertListed(A, B);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, false", "1, false", "0, true", "1, true"})
-    void aSlowNacosClientMayRegisterANewServiceBeforeItRepeatsItsOthers(int member, boolean restarts) {
-        for (String address : List.of(A, B)) {
-            StreamClient client = cluster.node(0).nacosProvider(PYTHON);
-            client.registers("s", address);
-            streams.add(client);
-        }
-        cluster.pass(3_000);
-        if (restarts) {
-            TestCluster.Disk disk = cluster.save(0);
-            cluster.kill(0);
-            cluster.start(0, disk);
-            startProbesOf(0);
-        } else {
-            loseStreams(0);
-        }
-        cluster.pass(500);
-
-        cluster.node(member).nacosProvider(PYTHON).registers("t", A);
-        cluster.node(member).nacosProvider("Nacos-Rust-Client:0.8.0").registers("t", B);
-        cluster.pass(29_000);
-
-        assertListed(A);
+        assertListedAfter(50_000, A, B);
     }
 
     @Test
-    void otherPortsPersistentInstancesAndReplicasDoNotCount() {
-        registerBoth(Kind.NACOS);
+    void otherPortsNamespacesPersistentInstancesAndReplicasDoNotCount() {
+        registerBoth(Kind.SESSION);
 
         duringSilence(() -> {
             register(cluster.node(0), Kind.NACOS, "t", "10.0.0.1:81");
+            register(cluster.node(0), Kind.NACOS, "other|t", A);
             cluster.node(0).provider("p").registers("u", InstanceText.at(A).asPersistent());
             cluster.node(0).provider("m").registers("v", MigrationMarks.of(InstanceText.at(B), "nacos", false));
         });
 
-        assertListed(A, B);
+        assertListedAfter(50_000, A, B);
     }
 
     @Test
-    void anotherNamespaceDoesNotCount() {
-        registerBoth(Kind.NACOS);
+    void itAlsoCountsForThousandsOfServicesAtOneAddress() {
+        registerBoth(Kind.SESSION);
+        IntStream.range(0, 3_000).forEach(service -> streams.get(0).registers("old-" + service, A));
+        cluster.pass(3_000);
 
-        duringSilence(() -> register(cluster.node(0), Kind.NACOS, "other|t", A));
+        duringSilence(() -> {
+            StreamClient next = cluster.node(0).providerInProcess("next");
+            IntStream.range(0, 3_000).forEach(service -> next.registers("new-" + service, A));
+        });
 
-        assertListed(A, B);
+        assertListedAfter(6_000, B);
+    }
+
+    @Test
+    void portZeroDoesNotCount() {
+        registerBoth(Kind.SESSION);
+        streams.get(0).registers("consumers", "10.0.0.1:0");
+        cluster.pass(3_000);
+
+        duringSilence(() -> register(cluster.node(0), Kind.NACOS, "other-consumers", "10.0.0.1:0"));
+
+        assertListedAfter(50_000, A, B);
     }
 }

@@ -45,7 +45,6 @@ final class Claims {
     private final StampClock stamps;
     private final EurekaIds eurekaIds;
     private final RemovedInstances removed;
-    private final Departures departures = new Departures();
 
     private Consumer<Registration> savedEnded = claim -> {};
 
@@ -310,10 +309,6 @@ final class Claims {
         claim.state().lastArrivalMs = Math.max(claim.state().lastArrivalMs, claim.arrivedMs);
     }
 
-    Departures departures() {
-        return departures;
-    }
-
     /**
      * Gives a registration that a client has with another server to the same client of this server.
      *
@@ -440,7 +435,6 @@ final class Claims {
             lease.lapse();
         }
         claim.state().removedBecause(reason, claim);
-        departures.add(claim, loop.nowMs());
         removed.add(claim.state().list().snapshot(), claim.instance().key());
         if (!claim.isRemote()) {
             counters.countRemoved(reason);

@@ -144,11 +144,11 @@ final class Heartbeats {
                 silenceMs,
                 claim.limits().shortestMs(),
                 claim.limits().deleteMs(),
-                0,
+                claim.leaseVerdict,
                 /* isAfterPause= */ false,
                 claim.isReconnecting(),
                 /* isReplaced= */ false);
-        Verdict verdict = rule.decide(situation.get(), missing, /* isOutage= */ false, ports, 0);
+        Verdict verdict = rule.decide(situation.get(), missing, /* isMassDisconnect= */ false, ports, 0);
         if (verdict.reason().removes() || verdict.reason() == Reason.MINORITY) {
             Objects.requireNonNull(claim.lease()).lapse();
         }
@@ -159,7 +159,7 @@ final class Heartbeats {
         claim.hasOverdueLease |= verdict.reason() == Reason.MINORITY;
         if (verdict.reason() == Reason.CRASHED) {
             log.info(
-                    "instance {} of {} has crashed: it sends no heartbeats, and its port is closed or taken",
+                    "instance {} of {} has crashed: it sends no heartbeats, and its port is closed",
                     claim.instance().key(),
                     claim.service());
             claims.removeCrashed(claim);

@@ -12,7 +12,7 @@ public interface LeaseProbes {
     /**
      * Starts a probe.
      *
-     * @param done gets the result later. It also gets {@link Ports#REFUSE} if another service has taken the address
+     * @param done gets the result later
      * @return false if the instance is exempt from crash detection, or has never accepted a connection
      */
     boolean probe(Registration claim, Consumer<Ports> done);

@@ -450,11 +450,6 @@ public final class RegistryShard {
         return Objects.requireNonNull(unsaved.get(kind));
     }
 
-    Departures departures() {
-        assert loop.inLoop();
-        return state.claims.departures();
-    }
-
     /** The recent deregistrations that other servers must know. */
     public Tombstones tombstones() {
         assert loop.inLoop();

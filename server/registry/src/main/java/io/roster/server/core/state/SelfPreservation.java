@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
-import io.roster.server.client.Absence;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.HealthDecision;
 import io.roster.server.core.command.HeldRemovalsDecision;
@@ -69,7 +68,7 @@ final class SelfPreservation {
             service.recentRemovals(removals);
             services.add(service);
         }
-        if (mayRemove(removals, claim, 0)) {
+        if (mayRemove(removals, claim)) {
             return false;
         }
         if (!claim.isHeld()) {
@@ -79,12 +78,8 @@ final class SelfPreservation {
         return true;
     }
 
-    /**
-     * Whether one more instance may go.
-     *
-     * @param kept instances that count as gone, although they are listed
-     */
-    private boolean mayRemove(RecentRemovals removals, Registration claim, int kept) {
+    /** Whether one more instance may go. */
+    private boolean mayRemove(RecentRemovals removals, Registration claim) {
         if (removals.isRemovalConfirmed()) {
             return true;
         }
@@ -92,7 +87,7 @@ final class SelfPreservation {
             return false;
         }
         return removals.before() < limits.minInstances()
-                || removals.listed() - kept - 1 >= (1 - limits.share()) * removals.expected();
+                || removals.listed() - 1 >= (1 - limits.share()) * removals.expected();
     }
 
     private void announce(ServiceState service, RecentRemovals removals) {
@@ -145,34 +140,18 @@ final class SelfPreservation {
     }
 
     private void removeWhatMayGo(ServiceState service, RecentRemovals removals) {
-        // Instances that could go, but stay because their programs may still run.
-        int kept = 0;
         for (Registration claim : removals.held()) {
-            if (!mayRemove(removals, claim, kept)) {
+            if (!mayRemove(removals, claim)) {
                 return;
             }
             // A registration with a lease may still get a heartbeat: the next health check decides.
             if (claim.lease() == null) {
-                if (!removals.isRemovalConfirmed() && waitForRunning(claim)) {
-                    kept++;
-                } else {
-                    removals.removedLater++;
-                    claims.removeLost(claim, RemovalReason.LOST);
-                }
+                removals.removedLater++;
+                claims.removeLost(claim, RemovalReason.LOST);
             } else if (removals.isRemovalConfirmed()) {
                 service.markTimedOut(claim, true);
             }
         }
-    }
-
-    /** Begins or continues the last wait for an application that may still run. Returns false if it is over. */
-    private boolean waitForRunning(Registration claim) {
-        Absence absence = claim.client().absence();
-        if (absence == null) {
-            return false;
-        }
-        absence.beginLastWait(loop.nowMs(), limits.windowMs());
-        return absence.isInLastWait(loop.nowMs());
     }
 
     /** Drops the recent losses of a service. */

@@ -3,42 +3,38 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.ClientIdentity;
-import io.roster.server.client.NacosLibraries;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
-import io.roster.server.core.model.StampClock;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.text.Host;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether another service has taken the address of a missing client. The port then accepts connections, but
+ * Guesses whether another service has taken the address of a missing client. The port then accepts connections, but
  * for another process, as when Kubernetes reuses the IP address of a pod.
  *
  * <p>An index by address would slow every registration down. So the questions of half a second share one search, which
- * reads only the services that have got a new instance. Thread: any; the questions are confined to the first loop.
+ * reads only the services that have got a new instance. Confined to the first loop, except for that search.
  */
 public final class TakenAddresses {
 
-    private static final Logger log = LoggerFactory.getLogger(TakenAddresses.class);
-
     private static final long SEARCH_MS = 500;
-
-    /** After a reconnect, a quick Nacos client may register a new service up to 3 s before it repeats its other ones. */
-    private static final long SETTLED_MS = 4_000;
 
     /** Services and registrations in one slice: less than a millisecond. */
     private static final int SLICE = 4_000;
 
     private final Registry registry;
     private final EventLoop loop;
-    private Map<Address, List<Question>> questions = new HashMap<>();
+
+    /** Each queue begins with the client that has been silent for longest, so that a search visits no question twice. */
+    private Map<Witness, Queue<Question>> questions = new HashMap<>();
+
     private long earliestHeardMs = Long.MAX_VALUE;
 
     private record Address(String namespace, String host, int port) {
@@ -48,7 +44,15 @@ public final class TakenAddresses {
         }
     }
 
-    private record Question(Registration missing, long heardMs, Runnable onTaken) {}
+    /**
+     * Whose registration of an address is believed.
+     *
+     * @param principal the missing client's own account, which may write its services; or null for any client that
+     *     connects from the address
+     */
+    private record Witness(Address address, @Nullable String principal) {}
+
+    private record Question(long heardMs, Runnable onTaken) {}
 
     public TakenAddresses(Registry registry) {
         this.registry = registry;
@@ -56,25 +60,38 @@ public final class TakenAddresses {
     }
 
     /**
-     * Asks about one registration of a missing client.
+     * Asks whether a service has begun to list one of a missing client's addresses since the client was last heard.
      *
-     * @param heardMs when the client was last heard
-     * @param onTaken runs on the first loop, and only if the address is taken
+     * @param onTaken runs on the first loop, and only if that is so
      */
-    public void ask(Registration missing, long heardMs, Runnable onTaken) {
-        loop.run(() -> {
-            if (questions.isEmpty()) {
-                loop.after(SEARCH_MS, this::search);
-            }
-            questions
-                    .computeIfAbsent(Address.of(missing), first -> new ArrayList<>(1))
-                    .add(new Question(missing, Math.max(heardMs, missing.arrivedMs), onTaken));
-            earliestHeardMs = Math.min(earliestHeardMs, heardMs);
-        });
+    public void ask(Client client, long heardMs, Runnable onTaken) {
+        assert loop.inLoop();
+        if (earliestHeardMs == Long.MAX_VALUE) {
+            loop.after(SEARCH_MS, this::search);
+        }
+        earliestHeardMs = Math.min(earliestHeardMs, heardMs);
+        List<Registration> own = Registration.of(client);
+        // A third member may have relayed the client's own registrations after its member went silent.
+        Question question =
+                new Question(own.stream().mapToLong(claim -> claim.arrivedMs).reduce(heardMs, Math::max), onTaken);
+        own.stream()
+                .map(Address::of)
+                .filter(address -> address.port != 0)
+                .distinct()
+                .forEach(address -> {
+                    add(new Witness(address, null), question);
+                    add(new Witness(address, client.principal()), question);
+                });
+    }
+
+    private void add(Witness witness, Question question) {
+        questions
+                .computeIfAbsent(witness, first -> new PriorityQueue<>(1, Comparator.comparingLong(Question::heardMs)))
+                .add(question);
     }
 
     private void search() {
-        Map<Address, List<Question>> asked = questions;
+        Map<Witness, Queue<Question>> asked = questions;
         long sinceMs = earliestHeardMs;
         questions = new HashMap<>();
         earliestHeardMs = Long.MAX_VALUE;
@@ -84,69 +101,36 @@ public final class TakenAddresses {
                             .inSlices(
                                     shard.services().all().iterator(),
                                     SLICE,
-                                    service -> service.lastArrivalMs > sinceMs ? search(shard, service, asked) : 1,
+                                    service -> service.lastArrivalMs > sinceMs ? search(service, asked) : 1,
                                     () -> {}));
         }
     }
 
-    /** Runs on the loop of the shard. Returns the cost. */
-    private int search(RegistryShard shard, ServiceState service, Map<Address, List<Question>> asked) {
+    /** Runs on the loop of the shard, and leaves the queues to the first loop. Returns the cost. */
+    private int search(ServiceState service, Map<Witness, Queue<Question>> asked) {
+        // A service can list one address in several clusters, and only the first of them is news.
+        Map<Address, Registration> first = new HashMap<>();
         for (Registration claim : service.instances().newest()) {
-            for (Question question : asked.getOrDefault(Address.of(claim), List.of())) {
-                if (isNew(shard, claim, question) && isOtherProcess(claim, question.missing)) {
-                    loop.execute(() -> report(question, claim));
-                }
-            }
+            first.merge(Address.of(claim), claim, (one, other) -> one.arrivedMs <= other.arrivedMs ? one : other);
         }
+        first.forEach((address, claim) -> {
+            Client client = claim.client();
+            Queue<Question> waiting = asked.get(new Witness(address, null));
+            if (waiting != null && !claim.instance().isPersistent() && !MigrationMarks.isCopy(claim.instance())) {
+                answer(address.host.equals(Host.canonical(client.host())) ? waiting : null, claim.arrivedMs);
+                answer(asked.get(new Witness(address, client.principal())), claim.arrivedMs);
+            }
+        });
         return 1 + service.claimCount();
     }
 
-    private static void report(Question question, Registration successor) {
-        log.info(
-                "instance {} of {} counts as crashed: its client is missing, and {} has registered its address",
-                question.missing.instance().key(),
-                question.missing.service(),
-                successor.service());
-        question.onTaken.run();
-    }
-
-    /** Whether a service has come to the address after the missing client was last heard, and never shared it before. */
-    private boolean isNew(RegistryShard shard, Registration claim, Question question) {
-        long nowMs = shard.loop().nowMs();
-        // A replica can arrive long after its registration, as at the end of a network partition.
-        long ageMs = registry.clock().rising().nowMs() - StampClock.wallClockMs(claim.stamp(), 0);
-        return !claim.service().equals(question.missing.service())
-                && Math.min(claim.arrivedMs, nowMs - ageMs) > question.heardMs
-                && nowMs - claim.arrivedMs >= SETTLED_MS
-                && !shard.departures().mayHaveHad(claim, question.missing.arrivedMs, question.heardMs);
-    }
-
-    /** Whether a registration shows that a process runs at its address, and not that of the missing client. */
-    private static boolean isOtherProcess(Registration claim, Registration missing) {
-        Client client = claim.client();
-        if (claim.instance().isPersistent() || MigrationMarks.isCopy(claim.instance())) {
-            return false;
+    private void answer(@Nullable Queue<Question> waiting, long arrivedMs) {
+        if (waiting != null) {
+            loop.execute(() -> {
+                while (!waiting.isEmpty() && waiting.element().heardMs < arrivedMs) {
+                    waiting.remove().onTaken.run();
+                }
+            });
         }
-        if (claim.isTimedOut() || claim.leaseVerdict != null || client.absence() != null) {
-            return false;
-        }
-        if (mayBeSlowReconnect(claim, missing)) {
-            return false;
-        }
-        // All leases of an address have the same client, which does not tell their processes apart.
-        return (claim.isLeased() && missing.isLeased())
-                || client.processId().isEmpty()
-                || !client.processId().equals(missing.client().processId());
-    }
-
-    /**
-     * A Nacos client reconnects under a new ID. A slow one can then register a new service 30 s before it repeats its
-     * other ones, and only its library shows that it may be the missing client.
-     */
-    private static boolean mayBeSlowReconnect(Registration claim, Registration missing) {
-        String library = ClientIdentity.of(claim.client(), claim.isLeased()).library();
-        return !library.isEmpty()
-                && !NacosLibraries.returnsQuickly(library)
-                && library.equals(missing.client().library());
     }
 }

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** What this server knows of one absence of a client, in the terms of the rule. Confined to the loop of its owner. */
 final class MissingClient {
 
-    /** A client can be silent for this long before its member notices. */
-    private static final long UNNOTICED_MS = 15_000;
-
     final Client client;
     final ClientAddresses addresses;
     final Absence absence;
@@ -41,7 +38,7 @@ final class MissingClient {
     private final long graceMs;
 
     /** Null until it has been missing for long enough to count. */
-    Outages.@Nullable Entry entry;
+    MassDisconnects.@Nullable Entry entry;
 
     /** The result of the last probe, or null before the first one. */
     @Nullable
@@ -52,8 +49,11 @@ final class MissingClient {
     /** {@link Long#MAX_VALUE} while a probe runs. */
     long nextProbeMs = Long.MIN_VALUE;
 
-    /** Whether another service has taken one of its addresses. */
+    /** Whether another service has taken one of its addresses. A mass disconnect then gives it no extra time. */
     boolean isTaken;
+
+    /** Whether its instances were released. Self-preservation may still hold them. */
+    boolean isEvicted;
 
     /** Whether it was restored or has failed to reconnect, and has not registered its instances again. */
     boolean isAwaited;
@@ -81,7 +81,7 @@ final class MissingClient {
         return Kind.LEASE;
     }
 
-    /** Whether another member has reported it. That member decides, and here it only counts toward an outage. */
+    /** Whether another member has reported it. That member decides, and here it only counts toward a mass disconnect. */
     boolean isReported() {
         return client instanceof RemoteClient && absence.cause() != Cause.MEMBER_LOST;
     }
@@ -98,25 +98,9 @@ final class MissingClient {
         return absence.cause() == Cause.MEMBER_LOST && loss() == null && !client.isClosed();
     }
 
-    /**
-     * When the client was last heard. Only its member knew that exactly. If the member has ended, a quick client that runs
-     * returns before a taken address removes it, so the earliest possible time is safe.
-     */
-    long heardMs() {
-        boolean isOfEndedMember =
-                client instanceof RemoteClient remote && remote.home().hasEnded();
-        return absence.heardMs() - (isOfEndedMember && returnsQuickly() ? UNNOTICED_MS : 0);
-    }
-
-    private boolean returnsQuickly() {
-        return kind == Kind.LEASE
-                ? Registration.of(client).stream()
-                        .allMatch(claim -> claim.limits().intervalMs() <= HeartbeatLimits.DEFAULT.intervalMs())
-                : kind != Kind.NACOS;
-    }
-
-    boolean isOutage() {
-        return entry != null && entry.isOutage();
+    /** Whether it gets the extra time of a mass disconnect. */
+    boolean isMassDisconnect() {
+        return !isTaken && entry != null && entry.isMassDisconnect();
     }
 
     boolean isReplaced() {
@@ -129,7 +113,7 @@ final class MissingClient {
 
     /** Whether a probe can change the verdict. A port that has never accepted a connection can only keep a client. */
     boolean needsProbe() {
-        boolean mayBeKept = kind == Kind.SESSION ? isOutage() : !(client instanceof IpPortBasedClient);
+        boolean mayBeKept = kind == Kind.SESSION ? isMassDisconnect() : !(client instanceof IpPortBasedClient);
         return hasAccepted() || (mayBeKept && ports != Ports.UNKNOWN);
     }
 
@@ -160,7 +144,7 @@ final class MissingClient {
                 forMs,
                 leastMs,
                 limitMs,
-                absence.lateMs(nowMs),
+                absence.verdict(),
                 isAfterPause && !client.isClosed(),
                 isReconnecting,
                 isReplaced);

@@ -3,7 +3,6 @@
 package io.roster.server.health.eviction;
 
 import io.roster.server.client.Absence;
-import io.roster.server.client.Absence.State;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.CloseReason;
@@ -20,6 +19,7 @@ import io.roster.server.client.Situation;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
+import io.roster.server.core.state.TakenAddresses;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.health.probe.ClientAddresses;
 import io.roster.server.loop.EventLoop;
@@ -52,7 +52,7 @@ public final class MissingClients {
     /** The system closes the sockets of a crashed process one after the other. */
     private static final long SOCKETS_CLOSED_MS = 30;
 
-    /** A client that returns or is found to have crashed within this time is no part of an outage. */
+    /** A client that returns or is found to have crashed within this time is no part of a mass disconnect. */
     private static final long COUNTED_AFTER_MS = 250;
 
     /** The same when a server has gone away, so that all its clients are missing for the time of a normal reconnect. */
@@ -71,7 +71,8 @@ public final class MissingClients {
     private final EvictionRule rule;
     private final BooleanSupplier isStartupEndedEarly;
     private final EventLoop loop;
-    private final Outages outages;
+    private final MassDisconnects massDisconnects;
+    private final TakenAddresses taken;
 
     /** The clients of a lost member are in the order of their IDs, so that self-preservation holds the same everywhere. */
     private final Map<Client, MissingClient> missing = new LinkedHashMap<>();
@@ -98,7 +99,8 @@ public final class MissingClients {
         this.rule = rule;
         this.isStartupEndedEarly = isStartupEndedEarly;
         this.loop = registry.shards().get(0).loop();
-        this.outages = new Outages(registry);
+        this.massDisconnects = new MassDisconnects(registry);
+        this.taken = new TakenAddresses(registry);
     }
 
     /** Begins to watch the restored clients, when they can return. */
@@ -136,7 +138,8 @@ public final class MissingClients {
                     judge(each);
                     loop.after(SOCKETS_CLOSED_MS, () -> probe(each));
                 }
-                // An outage must be recognized within the first grace period, so this does not wait for the next check.
+                // A mass disconnect must be recognized within the first grace period, so this does not wait for the
+                // next check.
                 loop.after(COUNTED_AFTER_MS, () -> checkSafely(each));
             }
         });
@@ -155,7 +158,8 @@ public final class MissingClients {
         isChecking = true;
         List<RemoteClient> orphans = new ArrayList<>();
         clients.elsewhere().lost().forEach(home -> orphans.addAll(home.all()));
-        loop.forEachInSlices(outages.takeOld(loop.nowMs()).iterator(), SLICE, Outages.Entry::remove, () -> {});
+        loop.forEachInSlices(
+                massDisconnects.takeOld(loop.nowMs()).iterator(), SLICE, MassDisconnects.Entry::remove, () -> {});
         loop.forEachInSlices(
                 orphans.iterator(),
                 SLICE,
@@ -213,7 +217,7 @@ public final class MissingClients {
         if (each.entry == null
                 && !(each.client instanceof IpPortBasedClient)
                 && loop.nowMs() - each.watchedMs >= countedAfterMs) {
-            each.entry = outages.add(each.client, loop.nowMs());
+            each.entry = massDisconnects.add(each.client, loop.nowMs());
             replicate(each);
             if (each.absence.cause() == Cause.STREAM_BROKE) {
                 each.entry.pingOtherProviders(loop.nowMs());
@@ -253,7 +257,7 @@ public final class MissingClients {
         if (each.isAwaited) {
             each.isAwaited = false;
             awaited--;
-            returned += each.isTaken || each.ports == Ports.REFUSE ? 0 : 1;
+            returned += each.ports == Ports.REFUSE ? 0 : 1;
         }
     }
 
@@ -273,19 +277,11 @@ public final class MissingClients {
         if (probes.probeMissing(each.addresses, ports -> onProbed(each, ports))) {
             each.nextProbeMs = Long.MAX_VALUE;
             // Not with the first probe: a client that runs has usually reconnected before the second one.
-            if (each.ports != null) {
-                probes.ifTaken(each.client, each.heardMs(), () -> onTaken(each));
+            if (each.ports != null && each.kind != Kind.LEASE && each.isMassDisconnect()) {
+                taken.ask(each.client, each.absence.heardMs(), () -> each.isTaken = true);
             }
         } else {
             each.ports = null;
-        }
-    }
-
-    private void onTaken(MissingClient each) {
-        if (!each.isTaken) {
-            each.isTaken = true;
-            each.portsSinceMs = loop.nowMs();
-            judge(each);
         }
     }
 
@@ -299,9 +295,6 @@ public final class MissingClients {
     }
 
     private Ports portsOf(MissingClient each) {
-        if (each.isTaken) {
-            return Ports.REFUSE;
-        }
         if (each.ports != null) {
             return each.ports;
         }
@@ -325,17 +318,17 @@ public final class MissingClients {
         Function<@Nullable HeartbeatLimits, Verdict> decide = lease -> rule.decide(
                 member,
                 each.describe(lease, isFixed, isAfterPause, isReplaced, nowMs),
-                each.isOutage(),
+                each.isMassDisconnect(),
                 ports,
                 nowMs - each.portsSinceMs);
         Verdict verdict = each.kind == Kind.LEASE ? judgeLeases(each, decide) : decide.apply(null);
-        boolean wasEvicted = each.absence.state() == State.EVICTED;
-        each.absence.update(verdict, ports, nowMs);
+        each.absence.update(verdict, ports);
         if (verdict.reason() == Reason.CRASHED) {
             removeCrashed(each);
-        } else if (!wasEvicted) {
+        } else if (!each.isEvicted) {
             carryOut(each, verdict, nowMs);
         }
+        each.isEvicted |= verdict.reason().removes();
     }
 
     /** Each lease has its own timeouts. Evicts those that are due, and returns the verdict for the last to go. */
@@ -362,8 +355,6 @@ public final class MissingClients {
                     each.client,
                     CloseReason.ENDED,
                     claim -> claim.isAwaitingReturn() && claim.limits().isChecked());
-        } else if (each.isTaken) {
-            evict(each, CloseReason.ENDED, "it is missing, and another service has taken its address");
         } else {
             evict(each, CloseReason.ENDED, "it is missing, and its instances do not accept connections");
         }
@@ -371,14 +362,13 @@ public final class MissingClients {
 
     private void carryOut(MissingClient each, Verdict verdict, long nowMs) {
         Client client = each.client;
-        if (verdict.reason() == Reason.OUTAGE) {
-            long anywayMs = each.kind.isNacos() ? rule.nacosGraceMs() : 0;
-            each.absence.prolong(each.absence.lateMs(nowMs) + verdict.keepMs() - anywayMs);
-            outages.warn(verdict.keepMs(), nowMs);
+        if (verdict.reason() == Reason.MASS_DISCONNECT) {
+            massDisconnects.warn(verdict.keepMs(), nowMs);
         }
         if (verdict.reason() == Reason.EXPIRED) {
             evict(each, CloseReason.LOST, each.message);
-        } else if (each.kind.isNacos() && each.absence.state() == State.RUNNING) {
+        } else if (each.kind.isNacos()
+                && (verdict.reason() == Reason.NACOS_GRACE || verdict.reason() == Reason.MASS_DISCONNECT)) {
             // It returns as a new client, and must not count twice toward the limits.
             clients.endMissing(
                     client,

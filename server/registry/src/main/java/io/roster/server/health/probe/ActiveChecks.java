@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
-import io.roster.server.client.Client;
 import io.roster.server.client.EvictionRule.Ports;
 import io.roster.server.client.Reachability.Address;
 import io.roster.server.core.command.CommandExecutor;
@@ -13,7 +12,6 @@ import io.roster.server.core.state.CheckFailures;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
-import io.roster.server.core.state.TakenAddresses;
 import io.roster.server.health.heartbeat.HealthCheckEnableInterceptor;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
 import io.roster.server.health.probe.Prober.Closing;
@@ -41,7 +39,6 @@ public final class ActiveChecks {
     private final CheckSettings settings;
     private final BooleanSupplier enabled;
     private final AddressDoctor doctor;
-    private final TakenAddresses taken;
     private final ProbeBudget foreignRate = new ProbeBudget(FIRST_CONNECTIONS_PER_SECOND, Integer.MAX_VALUE);
     private volatile List<ShardChecks> shards = List.of();
     private volatile @Nullable CheckContext context;
@@ -55,7 +52,6 @@ public final class ActiveChecks {
         this.settings = settings;
         this.enabled = enabled;
         this.doctor = new AddressDoctor(registry);
-        this.taken = new TakenAddresses(registry);
     }
 
     /**
@@ -69,7 +65,7 @@ public final class ActiveChecks {
                 executor,
                 peers,
                 new ProbeBudget(settings.probesPerSecond(), settings.maxOpen()),
-                new OutageDetector(registry.limits().selfPreservation()),
+                new NetworkLossDetector(registry.limits().selfPreservation()),
                 new CheckContext.Counters());
         context = shared;
         doctor.start(shared);
@@ -113,11 +109,6 @@ public final class ActiveChecks {
         return true;
     }
 
-    /** Runs a task on the first loop if another service has taken an address of a missing client. */
-    public void ifTaken(Client client, long heardMs, Runnable task) {
-        Registration.of(client).forEach(claim -> taken.ask(claim, heardMs, task));
-    }
-
     /** Whether crash detection applies to a client. */
     public boolean canProbe(ClientAddresses addresses) {
         return !portsOf(addresses).isEmpty();
@@ -136,7 +127,6 @@ public final class ActiveChecks {
             return false;
         }
         probes.probe(claim.client(), Map.of(new Address(key.ip(), check.portOf(key)), check), done);
-        taken.ask(claim, claim.lastHeartbeatMs(), () -> done.accept(Ports.REFUSE));
         return true;
     }
 

@@ -18,7 +18,7 @@ record CheckContext(
         CommandExecutor executor,
         CheckPeers peers,
         ProbeBudget budget,
-        OutageDetector outages,
+        NetworkLossDetector networkLoss,
         Counters counters) {
 
     private static final long ONCE_TIMEOUT_MS = 1_000;

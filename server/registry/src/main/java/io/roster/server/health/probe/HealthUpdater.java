@@ -47,8 +47,8 @@ final class HealthUpdater {
                 || target.isUnproven
                 || target.history.hasFailed(target.check().fall())) {
             // One refused connection is enough: the machine has answered that no program listens.
-            boolean isHeld =
-                    result.outcome() == Outcome.NO_ANSWER && context.outages().isHolding(loop.nowMs());
+            boolean isHeld = result.outcome() == Outcome.NO_ANSWER
+                    && context.networkLoss().isHolding(loop.nowMs());
             if (!isHeld) {
                 confirm(target, instance.claim().client(), result);
             }

@@ -7,7 +7,7 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.CheckedInstance;
-import io.roster.server.health.probe.OutageDetector.Contact;
+import io.roster.server.health.probe.NetworkLossDetector.Contact;
 import io.roster.server.loop.EventLoop;
 import org.jspecify.annotations.Nullable;
 

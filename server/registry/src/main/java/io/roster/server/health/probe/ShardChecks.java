@@ -11,7 +11,7 @@ import io.roster.server.core.state.CheckedInstance;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.health.heartbeat.HealthCheckTaskInterceptWrapper;
-import io.roster.server.health.probe.OutageDetector.Contact;
+import io.roster.server.health.probe.NetworkLossDetector.Contact;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import io.roster.server.health.probe.Prober.Closing;
 import io.roster.server.loop.EventLoop;
@@ -339,7 +339,7 @@ final class ShardChecks implements CheckListener {
 
     private void contact(ProbeTarget target, Contact now) {
         if (target.contact != now) {
-            context.outages().onChange(target.service, target.contact, now, loop.nowMs());
+            context.networkLoss().onChange(target.service, target.contact, now, loop.nowMs());
             target.contact = now;
         }
     }

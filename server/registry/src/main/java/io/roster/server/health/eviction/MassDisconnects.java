@@ -18,18 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which clients went missing in an outage: together with other processes, and with most instances of a
- * service. A client remains part of its outage when the others return. Confined to one loop.
+ * Finds out which clients went missing in a mass disconnect: together with other processes, and with most instances of a
+ * service. A client remains part of its mass disconnect when the others return. Confined to one loop.
  */
-final class Outages {
+final class MassDisconnects {
 
-    /** The server needs up to this time to notice that connections have gone silent together. */
+    /** Connections that have gone silent together are noticed within 12 s. The rest is for a busy server. */
     static final long TOGETHER_MS = 15_000;
 
     /** The timeout of a ping. Until then, a second one would show nothing new. */
     private static final long PING_MS = 3_000;
 
-    private static final Logger log = LoggerFactory.getLogger(Outages.class);
+    private static final Logger log = LoggerFactory.getLogger(MassDisconnects.class);
 
     private final Registry registry;
     private final Queue<Entry> recent = new ArrayDeque<>();
@@ -52,7 +52,7 @@ final class Outages {
         long nextPingMs = Long.MIN_VALUE;
     }
 
-    Outages(Registry registry) {
+    MassDisconnects(Registry registry) {
         this.registry = registry;
     }
 
@@ -102,7 +102,7 @@ final class Outages {
         return old;
     }
 
-    /** Warns that an outage keeps a client listed, once for each outage. */
+    /** Warns that a mass disconnect keeps a client listed, once for each mass disconnect. */
     void warn(long keepMs, long nowMs) {
         if (nowMs >= nextWarningMs) {
             nextWarningMs = nowMs + keepMs + TOGETHER_MS;
@@ -119,7 +119,7 @@ final class Outages {
         private final String process;
         private final long sinceMs;
         private List<Registration> counted;
-        private boolean isOutage;
+        private boolean isMassDisconnect;
 
         private Entry(String process, List<Registration> counted, long sinceMs) {
             this.process = process;
@@ -127,11 +127,11 @@ final class Outages {
             this.sinceMs = sinceMs;
         }
 
-        boolean isOutage() {
-            isOutage = isOutage
+        boolean isMassDisconnect() {
+            isMassDisconnect = isMassDisconnect
                     || (severalAtMs >= sinceMs
                             && counted.stream().anyMatch(claim -> losses(claim).mostAtMs >= sinceMs));
-            return isOutage;
+            return isMassDisconnect;
         }
 
         /**
@@ -146,14 +146,14 @@ final class Outages {
                     var unused = registry.index()
                             .named(
                                     claim.service(),
-                                    (service, none) -> service.claims().forEach(Outages::ping));
+                                    (service, none) -> service.claims().forEach(MassDisconnects::ping));
                 }
             }
         }
 
         /** The absence has ended. An evicted client still counts, or a service could be evicted one by one. */
         void end() {
-            if (counted.stream().anyMatch(Outages.this::isListed)) {
+            if (counted.stream().anyMatch(MassDisconnects.this::isListed)) {
                 remove();
             }
         }
@@ -162,7 +162,7 @@ final class Outages {
             if (counted.isEmpty()) {
                 return;
             }
-            isOutage = isOutage();
+            isMassDisconnect = isMassDisconnect();
             processes.computeIfPresent(process, (same, count) -> count == 1 ? null : count - 1);
             for (Registration claim : counted) {
                 if (--losses(claim).missing == 0) {

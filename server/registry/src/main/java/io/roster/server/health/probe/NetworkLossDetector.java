@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  * answer any more. Their health must not change then. After the window of self-preservation the results count again.
  * Thread: any; guarded by its monitor.
  */
-final class OutageDetector {
+final class NetworkLossDetector {
 
-    private static final Logger log = LoggerFactory.getLogger(OutageDetector.class);
+    private static final Logger log = LoggerFactory.getLogger(NetworkLossDetector.class);
 
     private final SelfPreservationLimits limits;
     private int answering;
@@ -28,7 +28,7 @@ final class OutageDetector {
     private boolean isLikely;
     private long sinceMs;
 
-    OutageDetector(SelfPreservationLimits limits) {
+    NetworkLossDetector(SelfPreservationLimits limits) {
         this.limits = limits;
     }
 
