@@ -188,6 +188,16 @@ final class NacosSession implements OutboundStream {
     /**
      * Whether the client may have a complete list from before a restart, which a push would replace by an incomplete one. The
      * Java client ignores the response when it repeats its subscriptions, and nothing but their time marks them as repeated.
+     *
+     * <p>A lookup that comes before that repetition subscribes by itself, and stores the response
+     * ({@code NacosNamingService.tryToSubscribe} in 2.5.1). Its client then has an incomplete list until lists are complete.
+     * A repetition, a lookup and a new subscriber send the same request, and each remedy harms one of them:
+     *
+     * <ul>
+     *   <li>A push shrinks the list of a client that has ignored the response, such as Dubbo's.
+     *   <li>After an error, a new subscriber throws an exception. After a response without hosts, a lookup fails.
+     *   <li>A response under another service name leaves the stored list alone, but a new listener gets no list.
+     * </ul>
      */
     private boolean mayKeepEarlierList() {
         return parts.registry().lists().states().isIncomplete()
