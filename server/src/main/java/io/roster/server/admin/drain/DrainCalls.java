@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
 /** The Drains service, whose calls run on threads that may wait, and the call Drain of the Operator service. */
 public final class DrainCalls {
 
+    /** Longer than the 12 s in which Nacos 1.x subscribers return after the loss of a member. */
+    private static final long DEFAULT_TIMEOUT_MS = 15_000;
+
     /** How long a drain is checked again. Each further check means that another drain has started meanwhile. */
     private static final long RECHECK_MS = 30_000;
 
@@ -150,7 +153,7 @@ public final class DrainCalls {
                 .build();
         Selection selection = Selection.of(access, decoder, caller, selector, "Drain")
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
-        long timeoutMs = PropagationCalls.timeoutMs(request.getTimeoutMs());
+        long timeoutMs = PropagationCalls.timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
         return startOne(caller, selection, Integer.toUnsignedLong(request.getMinHealthy()))
                 .thenCompose(one -> {
                     DurableDrains.Entry entry = drains.entry(
@@ -235,7 +238,7 @@ public final class DrainCalls {
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold())
                 .asStored(drains)
                 .get(0);
-        long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs());
+        long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
         Found found;
         if (request.hasConfirmed()) {
             found = startIfSafe(caller, selection, all -> impact.checkConfirmed(all, request.getConfirmed()));

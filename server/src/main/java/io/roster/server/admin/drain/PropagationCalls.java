@@ -69,16 +69,16 @@ public final class PropagationCalls {
                 throw RegistryException.invalid(
                         "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
             }
-            return await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs()));
+            return await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS));
         });
     }
 
     /** Checks the time that a request asks to wait; 0 stands for the default. */
-    static long timeoutMs(long requested) {
+    static long timeoutMs(long requested, long defaultMs) {
         if (requested < 0 || requested > MAX_TIMEOUT_MS) {
             throw RegistryException.invalid("timeout_ms", requested, ErrorText.RANGE.of(1, MAX_TIMEOUT_MS));
         }
-        return requested == 0 ? DEFAULT_TIMEOUT_MS : requested;
+        return requested == 0 ? defaultMs : requested;
     }
 
     /**

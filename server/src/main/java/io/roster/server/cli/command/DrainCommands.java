@@ -83,10 +83,10 @@ final class DrainCommands {
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 converter = DurationOptions.Seconds.class,
-                defaultValue = "10",
+                defaultValue = "15",
                 description =
                         "How many seconds to wait for consumers. Subscribers get at most 30 of them. Use 90 to wait "
-                                + "for Eureka clients, which poll. Default: 10.")
+                                + "for Eureka clients, which poll. Default: 15.")
         private int timeoutS;
 
         @Override
