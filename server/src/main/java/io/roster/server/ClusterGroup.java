@@ -107,6 +107,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 own,
                 node.registry(),
                 node.clients(),
+                node.polled(),
                 calls::transport,
                 ServerVersion.text(),
                 tls == null ? AccessControl.off() : base.access(),
@@ -126,7 +127,15 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         this.sharedLog = new SharedLog(membership, logMembers, progress, durable, loop);
         this.configClients = new ConfigClients(membership, calls, progress, base.configClients());
         var questions = new OperatorQuestions(calls, membership, configClients);
-        var subscribers = new SubscriberReports(membership, calls, node.registry(), node.propagation(), loop, progress);
+        var subscribers = new SubscriberReports(
+                membership,
+                calls,
+                node.registry(),
+                node.propagation(),
+                node.returning(),
+                node.awaitedPolls(),
+                loop,
+                progress);
         this.agreement = new MemberAgreement(known, membership, calls, durable, loop, base.workers());
         this.watcher = new MemberWatcher(source, members, agreement::onList, base.workers());
         var changes = new MemberChanges(source, agreement, membership, sharedLog, calls, watcher);

@@ -120,13 +120,15 @@ public final class NacosFeature {
             int maxUdpSubscribers) {
         UdpPush udp = new UdpPush(
                 node.fanouts(),
+                node.polled(),
+                node.awaitedPolls(),
+                node.propagation(),
                 node.registry().limits(),
                 switches,
                 udpSource,
                 maxUdpSubscribers,
                 parts.limits.listening());
-        access.onChange(udp::endAll);
-        node.fanouts().returning().watchPollers(udp::hasSubscribers);
+        access.onChange(udp::reauthorize);
         Supplier<List<NacosRoutes>> routes = () -> {
             NacosServerCalls server = serverCalls(switches);
             return List.of(serverRoutes(server, metrics, mover), configRoutes(), namingRoutes(server, switches, udp));

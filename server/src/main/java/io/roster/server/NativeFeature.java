@@ -58,6 +58,7 @@ public final class NativeFeature {
                 spellings,
                 node.fanouts(),
                 node.startupGrace(),
+                node.returning(),
                 members,
                 parts.server.identity(),
                 parts.deregistrations,

@@ -10,7 +10,6 @@ import io.roster.server.cluster.member.MemberSource;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.node.RegistryNode;
-import io.roster.server.push.ReturningSubscribers;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
@@ -95,15 +94,13 @@ public final class RosterServer implements AutoCloseable {
 
     /** Nacos 1.x subscribers back off only while no member serves them. */
     private void rememberPollers(ServerBase base) {
-        ReturningSubscribers returning = node.fanouts().returning();
         PollerFile file = resources.add(new PollerFile(base.config().dataDirectory(), base.workers()));
         boolean isServedElsewhere =
                 group.members().all().stream().anyMatch(member -> member.info().phase() == MemberInfo.Phase.SERVING);
-        if (file.exists() && !isServedElsewhere) {
-            returning.awaitPolls(
-                    node.startupGrace(), node.registry().lists().states().isIncomplete());
+        if (!isServedElsewhere) {
+            node.awaitedPolls().awaitEarlierRun(file.saved());
         }
-        file.follow(returning::hasPollers);
+        file.follow(node.awaitedPolls()::forNextRun);
     }
 
     /**

@@ -19,9 +19,12 @@ import io.roster.server.health.heartbeat.HealthCheckScheduler;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.ServerClock;
+import io.roster.server.push.AwaitedPolls;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
+import io.roster.server.push.PolledServices;
 import io.roster.server.push.Propagation;
+import io.roster.server.push.ReturningSubscribers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +52,9 @@ public final class RegistryNode implements AutoCloseable {
     private final Registry registry;
     private final ClientManager clients;
     private final Fanouts fanouts;
+    private final PolledServices polled;
+    private final AwaitedPolls awaitedPolls;
+    private final ReturningSubscribers returning;
     private final Propagation propagation;
     private final StartupGrace startupGrace;
     private final PauseDetector pauses;
@@ -77,7 +83,6 @@ public final class RegistryNode implements AutoCloseable {
                 new PrincipalUsages(settings.quota()),
                 loops.get(0)::nowMs);
         fanouts = new Fanouts(registry, loops);
-        propagation = new Propagation(registry, fanouts);
         healthChecks = new AtomicBoolean(settings.isHealthChecked());
         activeChecks = new ActiveChecks(registry, settings.checks(), () -> healthChecks.get() && !isStopping);
         missing = new MissingClients(
@@ -102,6 +107,11 @@ public final class RegistryNode implements AutoCloseable {
         startupGrace.whenOver(lists::onGraceOver);
         lists.whenComplete(fanouts::onListsComplete);
         lists.removed().onUnlisted(fanouts::onUnlistedRemoval);
+
+        polled = new PolledServices(registry);
+        awaitedPolls = new AwaitedPolls(registry, startupGrace, polled);
+        returning = new ReturningSubscribers(loops.get(0), startupGrace, awaitedPolls);
+        propagation = new Propagation(registry, fanouts, returning);
     }
 
     private void release(Client client, CloseReason reason) {
@@ -143,9 +153,9 @@ public final class RegistryNode implements AutoCloseable {
         lists.onRestored(earlier);
         lists.onGraceStarted(startupGrace::remainingMs);
         startupGrace.start(lists::isIncomplete);
-        fanouts.returning().onStart(startupGrace::isOver);
+        returning.onStart();
         if (earlier.isRestored()) {
-            fanouts.returning().onEarlierRun();
+            returning.onEarlierRun();
         }
         long periodMs = settings.healthCheckPeriodMs();
         for (RegistryShard shard : registry.shards()) {
@@ -184,6 +194,18 @@ public final class RegistryNode implements AutoCloseable {
         return propagation;
     }
 
+    public PolledServices polled() {
+        return polled;
+    }
+
+    public AwaitedPolls awaitedPolls() {
+        return awaitedPolls;
+    }
+
+    public ReturningSubscribers returning() {
+        return returning;
+    }
+
     public StartupGrace startupGrace() {
         return startupGrace;
     }
@@ -217,6 +239,7 @@ public final class RegistryNode implements AutoCloseable {
         missing.stop();
         isStopping = true;
         timers.forEach(EventLoop.Timer::cancel);
+        returning.onStopping();
         fanouts.mute();
     }
 }

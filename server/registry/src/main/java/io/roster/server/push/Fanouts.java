@@ -17,12 +17,10 @@ public final class Fanouts {
 
     private final List<Fanout> all;
     private final LostSubscribers lost = new LostSubscribers();
-    private final ReturningSubscribers returning;
     private final AtomicInteger next = new AtomicInteger();
 
     /** Creates a fanout for each loop. */
     public Fanouts(Registry registry, List<? extends EventLoop> loops) {
-        this.returning = new ReturningSubscribers(loops.get(0));
         this.all = loops.stream()
                 .map(loop -> new Fanout(registry, loop, lost, new Deliveries(Deliveries.MAX / loops.size())))
                 .toList();
@@ -30,10 +28,6 @@ public final class Fanouts {
 
     public List<Fanout> all() {
         return all;
-    }
-
-    public ReturningSubscribers returning() {
-        return returning;
     }
 
     LostSubscribers lost() {
@@ -55,7 +49,6 @@ public final class Fanouts {
 
     /** Stops all pushes, because the server is stopping. */
     public void mute() {
-        returning.onStopping();
         all.forEach(Fanout::mute);
     }
 

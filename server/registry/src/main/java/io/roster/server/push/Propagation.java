@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** Finds out whether the subscribers of this server have a change of a list. Thread: any. */
@@ -26,6 +27,9 @@ public final class Propagation {
     /** How often it is checked whether a revision was published or a lost subscriber has returned. */
     private static final long CHECK_MS = 20;
 
+    /** How often it is checked whether a doubt has ended early. */
+    private static final long DOUBT_CHECK_MS = 100;
+
     /** Subscribers may come and go all the time; those of the last check count then. */
     private static final int MAX_CHECKS = 5;
 
@@ -34,13 +38,15 @@ public final class Propagation {
 
     private final Registry registry;
     private final Fanouts fanouts;
+    private final ReturningSubscribers returning;
     private final EventLoop loop;
     private final AtomicInteger waits = new AtomicInteger();
 
     private final List<Function<ServiceSnapshot, PollingDelay>> pollers = new CopyOnWriteArrayList<>();
     private volatile long polledMs;
 
-    public Propagation(Registry registry, Fanouts fanouts) {
+    public Propagation(Registry registry, Fanouts fanouts, ReturningSubscribers returning) {
+        this.returning = returning;
         this.registry = registry;
         this.fanouts = fanouts;
         this.loop = fanouts.all().get(0).loop();
@@ -90,11 +96,46 @@ public final class Propagation {
      */
     public CompletableFuture<SubscriberReport> awaitUnlimited(
             ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
-        return returning().including(timeoutMs, leftMs -> awaitKnown(service, revision, leftMs, skipsSilent));
+        return includingReturning(service, timeoutMs, leftMs -> awaitKnown(service, revision, leftMs, skipsSilent));
     }
 
-    public ReturningSubscribers returning() {
-        return fanouts.returning();
+    /** Whether a service may have a subscriber that is away now. */
+    public boolean isInDoubt(ServiceName service) {
+        return returning.doubtAbout(service).lastsAt(loop.nowMs());
+    }
+
+    /**
+     * Runs a check of the connected subscribers. If others may be away, it waits for them and runs the check again. If
+     * the timeout comes first, the report is incomplete.
+     *
+     * @param check gets the milliseconds that it may take
+     */
+    public CompletableFuture<SubscriberReport> includingReturning(
+            ServiceName service, long timeoutMs, LongFunction<CompletableFuture<SubscriberReport>> check) {
+        long startMs = loop.nowMs();
+        Doubt before = returning.doubtAbout(service);
+        return check.apply(timeoutMs).thenCompose(connected -> {
+            Doubt doubt = before.max(returning.doubtAbout(service));
+            if (!doubt.lastsAt(startMs)) {
+                return CompletableFuture.completedFuture(connected);
+            }
+            SubscriberReport absent =
+                    SubscriberReport.unknown(doubt.reason() + ", so subscribers may not have reconnected yet");
+            CompletableFuture<Long> timeLeft = new CompletableFuture<>();
+            awaitReturn(service, startMs + timeoutMs, timeLeft);
+            return timeLeft.thenCompose(leftMs -> leftMs > 0
+                    ? includingReturning(service, leftMs, check)
+                    : CompletableFuture.completedFuture(SubscriberReport.sum(List.of(connected, absent))));
+        });
+    }
+
+    private void awaitReturn(ServiceName service, long deadlineMs, CompletableFuture<Long> timeLeft) {
+        long leftMs = deadlineMs - loop.nowMs();
+        if (leftMs > 0 && isInDoubt(service)) {
+            loop.after(Math.min(DOUBT_CHECK_MS, leftMs), () -> awaitReturn(service, deadlineMs, timeLeft));
+        } else {
+            timeLeft.complete(leftMs);
+        }
     }
 
     private CompletableFuture<SubscriberReport> awaitKnown(
@@ -128,7 +169,7 @@ public final class Propagation {
     public boolean needsConfirmation(ServiceName service) {
         return hasConfirmingSubscriber(service)
                 || registry.inheritance().heirs(service).stream().anyMatch(this::hasConfirmingSubscriber)
-                || returning().areExpected();
+                || isInDoubt(service);
     }
 
     private boolean hasConfirmingSubscriber(ServiceName service) {

@@ -5,6 +5,8 @@
  *
  * <p>{@code Propagation} determines which subscribers have a revision. A {@code PropagationCheck} on each thread
  * consults their {@code Receipts}: Nacos clients acknowledge every list, SDK clients only on request.
+ * {@code ReturningSubscribers} knows how long subscribers may be away; for Nacos 1.x clients it asks
+ * {@code AwaitedPolls}, which waits only for the {@code PolledServices}.
  * {@code SubscriberReports} asks the other members, and only names those that count as lost. {@code Deregistrations}
  * delays responses with this check, batched by {@code ConfirmationRounds}, and {@code Deliveries} records the times for
  * {@code roster why}. Drains are in {@code admin.drain}.

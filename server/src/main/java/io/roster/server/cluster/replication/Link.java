@@ -12,6 +12,7 @@ import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.text.Loggers;
 import java.util.HashSet;
 import java.util.List;
@@ -172,10 +173,22 @@ final class Link {
 
     private void handle(int part, MemberTransport.Call call, FeedMessage message) {
         lastMessageMs = loop.nowMs();
-        if (message.getBeacon().getPhase() == Beacon.Phase.PHASE_LEAVING) {
-            stoppingEpoch = runs.known().getEpoch();
+        // A member has no phase in the beacons that it sends before it has checked its own state.
+        if (message.getBeacon().getPhase() != Beacon.Phase.PHASE_UNSPECIFIED) {
+            onBeacon(message.getBeacon(), runs.known().getEpoch());
         }
         receiver.handle(part, call, message);
+    }
+
+    private void onBeacon(Beacon beacon, long epoch) {
+        if (beacon.getPhase() == Beacon.Phase.PHASE_LEAVING) {
+            stoppingEpoch = epoch;
+        }
+        if (beacon.hasPolled()) {
+            context.polled().onReport(epoch, StoredMapper.digests(beacon.getPolled()));
+        } else {
+            context.polled().onReportWithoutServices(epoch);
+        }
     }
 
     boolean isOpen(int part, MemberTransport.Call call) {

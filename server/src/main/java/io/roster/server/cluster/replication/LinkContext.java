@@ -7,6 +7,7 @@ import io.roster.server.client.ClientManager;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.push.PolledServices;
 import io.roster.server.security.AccessControl;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ record LinkContext(
         EventLoop loop,
         Registry registry,
         ClientManager clients,
+        PolledServices polled,
         Function<String, @Nullable Route> routes,
         AccessControl access,
         Supplier<String> usersDigest,

@@ -16,7 +16,9 @@ import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.ServerClock;
+import io.roster.server.push.PolledServices;
 import io.roster.server.security.AccessControl;
+import io.roster.server.storage.format.StoredMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,7 @@ public final class Membership {
             ClusterConfig config,
             Registry registry,
             ClientManager clients,
+            PolledServices polled,
             Function<Member, MemberTransport> transports,
             String version,
             AccessControl access,
@@ -142,6 +145,7 @@ public final class Membership {
                 loop,
                 registry,
                 clients,
+                polled,
                 member -> Route.to(member, links().present()),
                 access,
                 usersDigest,
@@ -222,6 +226,7 @@ public final class Membership {
                 .setStreams(streams.getAsInt())
                 .setHasLog(hasLog.getAsBoolean())
                 .setUsersDigest(context.usersDigest().get())
+                .setPolled(StoredMapper.digests(context.polled().own()))
                 .setPhase(Beacon.Phase.valueOf("PHASE_" + phase))
                 .build();
 

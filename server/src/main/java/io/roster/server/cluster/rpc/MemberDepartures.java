@@ -5,18 +5,22 @@ package io.roster.server.cluster.rpc;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.push.Doubt;
+import io.roster.server.push.ReturningSubscribers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Finds a member whose subscribers may be on their way to another one. Thread: any. */
-final class MemberDepartures {
+final class MemberDepartures implements ReturningSubscribers.OtherMembers {
 
     /** Subscribers of a server that has ended are connected to another one after this time, if they still run. */
     private static final long RECONNECT_MS = 5_000;
 
     private static final long RECORD_MS = 500;
+
+    private static final long NEVER = Long.MIN_VALUE;
 
     private final Supplier<List<MemberView>> members;
     private final EventLoop loop;
@@ -39,28 +43,36 @@ final class MemberDepartures {
         loop.every(RECORD_MS, this::recordRuns);
     }
 
-    /** What has happened to such a member; empty if there is none. */
-    String describe() {
+    @Override
+    public Doubt doubt() {
+        Doubt doubt = Doubt.NONE;
         for (MemberView member : members.get()) {
             if (member.isKnown() && member.info().phase() == MemberInfo.Phase.LEAVING) {
-                return "server " + member.name() + " is stopping";
+                return new Doubt(Doubt.OPEN_END, "server " + member.name() + " is stopping");
             }
-            if (hasJustLeft(member)) {
-                return "server " + member.name() + " has just stopped or become unreachable";
+            long untilMs = movingUntilMs(member);
+            if (loop.nowMs() < untilMs) {
+                doubt = doubt.max(
+                        new Doubt(untilMs, "server " + member.name() + " has just stopped or become unreachable"));
             }
         }
-        return "";
+        return doubt;
     }
 
-    private boolean hasJustLeft(MemberView member) {
+    private long movingUntilMs(MemberView member) {
         long epoch = member.info().epoch();
+        long afterStateMs = loop.nowMs() - member.stateMs() + RECONNECT_MS;
         return switch (member.state()) {
-            case SELF -> false;
-            case ENDED -> member.stateMs() < RECONNECT_MS;
-            case LOST -> member.stateMs() < RECONNECT_MS && epoch != 0 && !member.countsAsLost();
+            case SELF -> NEVER;
+            case ENDED -> afterStateMs;
+            case LOST -> epoch != 0 && !member.countsAsLost() ? afterStateMs : NEVER;
             case COPYING, CONNECTED ->
-                connectedMs.keySet().stream()
-                        .anyMatch(run -> run.member().equals(member.name()) && run.epoch() != epoch);
+                connectedMs.entrySet().stream()
+                        .filter(run -> run.getKey().member().equals(member.name())
+                                && run.getKey().epoch() != epoch)
+                        .mapToLong(run -> run.getValue() + RECORD_MS + RECONNECT_MS)
+                        .max()
+                        .orElse(NEVER);
         };
     }
 

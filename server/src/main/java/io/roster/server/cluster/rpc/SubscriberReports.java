@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.rpc;
 
+import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.AwaitSubscribersRequest;
 import io.roster.proto.cluster.v1.ClusterGrpc;
 import io.roster.proto.cluster.v1.ConfirmChangesRequest;
@@ -18,7 +19,9 @@ import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
+import io.roster.server.push.AwaitedPolls;
 import io.roster.server.push.Propagation;
+import io.roster.server.push.ReturningSubscribers;
 import io.roster.server.push.SubscriberProgress;
 import io.roster.server.push.SubscriberReport;
 import io.roster.server.push.SubscriptionView;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +68,8 @@ public final class SubscriberReports implements OtherSubscribers {
             MemberCalls calls,
             Registry registry,
             Propagation propagation,
+            ReturningSubscribers returning,
+            AwaitedPolls polls,
             EventLoop loop,
             LogProgress log) {
         this.log = log;
@@ -73,18 +79,14 @@ public final class SubscriberReports implements OtherSubscribers {
         this.propagation = propagation;
         this.loop = loop;
         membership.questions().answerWith(this::behindHere);
-        var departures = new MemberDepartures(() -> membership.view().members(), loop, () -> {
+        returning.onJoin(new MemberDepartures(() -> membership.view().members(), loop, () -> {
             propagation.expectPolls();
-            propagation.returning().onPollersLost();
-        });
-        propagation.returning().watchCluster(departures::describe);
+            polls.onMemberLost();
+        }));
     }
 
     @Override
     public CompletableFuture<Set<ServiceName>> behind(List<ServiceName> services) {
-        if (propagation.returning().areExpected()) {
-            return CompletableFuture.completedFuture(Set.copyOf(services));
-        }
         List<String> connected = new ArrayList<>();
         for (MemberView member : membership.view().members()) {
             if (member.state() == MemberView.State.CONNECTED) {
@@ -93,7 +95,14 @@ public final class SubscriberReports implements OtherSubscribers {
                 return CompletableFuture.completedFuture(Set.copyOf(services));
             }
         }
-        return membership.questions().ask(connected, services, log.committed());
+        Set<ServiceName> inDoubt =
+                services.stream().filter(propagation::isInDoubt).collect(Collectors.toSet());
+        List<ServiceName> others =
+                services.stream().filter(service -> !inDoubt.contains(service)).toList();
+        return membership
+                .questions()
+                .ask(connected, others, log.committed())
+                .thenApply(behind -> Sets.union(inDoubt, behind));
     }
 
     /** Answers {@link #behind} for the subscribers of this server. */
@@ -114,7 +123,8 @@ public final class SubscriberReports implements OtherSubscribers {
 
     @Override
     public CompletableFuture<SubscriberReport> await(ServiceName service, long timeoutMs, boolean isDeregistration) {
-        return propagation.returning().including(timeoutMs, leftMs -> askMembers(service, leftMs, isDeregistration));
+        return propagation.includingReturning(
+                service, timeoutMs, leftMs -> askMembers(service, leftMs, isDeregistration));
     }
 
     private CompletableFuture<SubscriberReport> askMembers(

@@ -13,6 +13,7 @@ import io.roster.proto.storage.v1.StoredNamespace;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredPort;
 import io.roster.proto.storage.v1.StoredService;
+import io.roster.proto.storage.v1.StoredServiceDigests;
 import io.roster.proto.storage.v1.StoredServiceName;
 import io.roster.proto.storage.v1.StoredSettings;
 import io.roster.server.client.Reachability;
@@ -26,6 +27,7 @@ import io.roster.server.core.model.OverrideOrigins;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
+import io.roster.server.push.ServiceDigests;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -185,6 +187,17 @@ public final class StoredMapper {
 
     public static ServiceName name(StoredServiceName stored) {
         return new ServiceName(stored.getNamespace(), stored.getGroup(), stored.getName());
+    }
+
+    public static StoredServiceDigests digests(ServiceDigests services) {
+        return StoredServiceDigests.newBuilder()
+                .addAllDigests(services.digests())
+                .setAll(services.isAll())
+                .build();
+    }
+
+    public static ServiceDigests digests(StoredServiceDigests stored) {
+        return stored.getAll() ? ServiceDigests.ALL : ServiceDigests.of(stored.getDigestsList());
     }
 
     /** The beginning of a record of a service. */

@@ -154,6 +154,7 @@ final class TestCluster {
                         Map.of()),
                 node.registry(),
                 node.clients(),
+                node.node().polled(),
                 other -> network.from(self, other),
                 "1",
                 AccessControl.off(),

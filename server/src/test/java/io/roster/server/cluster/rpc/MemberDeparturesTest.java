@@ -36,21 +36,21 @@ class MemberDeparturesTest {
             MemberView.State state, MemberInfo.Phase phase, long stateMs, long epoch, boolean areMoving) {
         see(state, phase, stateMs, epoch);
 
-        assertThat(departures.describe().contains("a:1")).isEqualTo(areMoving);
+        assertThat(departures.doubt().reason().contains("a:1")).isEqualTo(areMoving);
     }
 
     @Test
     void aQuickRestartDoesNotShortenThatTime() {
         see(MemberView.State.CONNECTED, MemberInfo.Phase.SERVING, 0, 1);
         loops.advance(1_000);
-        assertThat(departures.describe()).isEmpty();
+        assertThat(departures.doubt().reason()).isEmpty();
 
         see(MemberView.State.CONNECTED, MemberInfo.Phase.SERVING, 0, 2);
         loops.advance(5_000);
-        assertThat(departures.describe()).contains("a:1");
+        assertThat(departures.doubt().reason()).contains("a:1");
 
         loops.advance(500);
-        assertThat(departures.describe()).isEmpty();
+        assertThat(departures.doubt().reason()).isEmpty();
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.roster.proto.v1.DrainRequest;
+import io.roster.proto.v1.DrainResponse;
 import io.roster.proto.v1.EndStartupGraceRequest;
 import io.roster.proto.v1.Propagation;
 import io.roster.proto.v1.WaitForPropagationRequest;
@@ -15,16 +17,21 @@ import io.roster.server.fixture.client.Peer;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
+import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Instance lists and propagation reports while a restarted server waits for its Nacos clients. */
 @Tag("server")
@@ -66,6 +73,59 @@ class NacosRestartTest extends Sites {
         clocks.skip(Duration.ofSeconds(50));
         assertThat(propagation(second).getComplete()).isTrue();
         Site.eventually(() -> assertThat(directory().resolve(POLLERS)).doesNotExist());
+    }
+
+    @Test
+    void otherServicesDoNotWaitForThem() throws IOException {
+        Site second = restartWithSubscriber();
+
+        clocks.skip(Duration.ofSeconds(10));
+
+        assertThat(propagation(second, "billing").getComplete()).isTrue();
+    }
+
+    /** Release 0.8 creates the file without content, and leaves an existing one as it is. */
+    @ParameterizedTest
+    @CsvSource({"registry.pollers,''", "registry.pollers,damaged", "registry.opened-by,0.8.0"})
+    void allServicesWaitIfTheFileIsDamagedOrWasUsedByThePreviousRelease(String file, String content)
+            throws IOException {
+        try (Site first = start()) {
+            subscribe(first, directory());
+        }
+        Files.writeString(directory().resolve(file), content);
+        Site second = start();
+
+        clocks.skip(Duration.ofSeconds(10));
+        assertThat(propagation(second, "billing").getProblem()).contains("Nacos 1.x");
+
+        clocks.skip(Duration.ofSeconds(50));
+        assertThat(propagation(second, "billing").getComplete()).isTrue();
+    }
+
+    @Test
+    void aDrainOutlastsTheWaitForTheSubscribersOfAStoppedMember() throws IOException {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Site> members = cluster(ports, Map.of(Setting.WARM_START, true, Setting.STARTUP_GRACE, 0));
+        Site other = members.get(1);
+        other.register("orders", Site.persistent(1));
+        subscribe(members.get(0), folder.resolve("member-" + ports.get(0)));
+        Site.eventually(
+                () -> assertThat(folder.resolve("member-" + ports.get(1)).resolve(POLLERS))
+                        .exists());
+
+        members.get(0).close();
+        Site.eventually(() -> assertThat(propagation(other).getProblem()).contains("Nacos 1.x"));
+        CompletableFuture<DrainResponse> overTheApi = CompletableFuture.supplyAsync(
+                () -> other.operator()
+                        .drain(DrainRequest.newBuilder()
+                                .setService(Site.service("orders"))
+                                .setInstance(Site.key(1))
+                                .build()),
+                Threads.oneEach("drain"));
+        assertThat(propagation(other, "billing").getProblem()).doesNotContain("Nacos 1.x");
+
+        assertThat(other.roster("drain", "orders", Site.key(1).getIp() + ":1")).contains("Drained.");
+        assertThat(overTheApi.join().getPropagation().getComplete()).isTrue();
     }
 
     @Test
@@ -142,9 +202,13 @@ class NacosRestartTest extends Sites {
     }
 
     private static Propagation propagation(Site site) {
+        return propagation(site, "orders");
+    }
+
+    private static Propagation propagation(Site site, String service) {
         return site.operator()
                 .waitForPropagation(WaitForPropagationRequest.newBuilder()
-                        .setService(Site.service("orders"))
+                        .setService(Site.service(service))
                         .setTimeoutMs(1)
                         .build());
     }

@@ -4,10 +4,16 @@ package io.roster.server.scenario.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ChangePasswordRequest;
 import io.roster.proto.v1.ConfigListener;
+import io.roster.proto.v1.CreateTokenRequest;
+import io.roster.proto.v1.DrainRequest;
+import io.roster.proto.v1.DrainResponse;
+import io.roster.proto.v1.GetPropagationRequest;
+import io.roster.proto.v1.Grant;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ListConfigListenersRequest;
 import io.roster.proto.v1.LoginRequest;
@@ -22,7 +28,13 @@ import io.roster.server.loop.Threads;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -170,6 +183,49 @@ class OutdatedPollsTest extends Sites {
     }
 
     @Test
+    void changesOfOtherCredentialsDelayNoPushAndNoDrain() throws IOException {
+        Site site = site("data", settings).as(operator);
+        site.register("billing", 1);
+        DatagramSocket subscriber = subscribe(site, logIn(site, "bob"));
+
+        String login = HOME.http(site.port(), "POST /ui/login?user=cy&password=secret");
+        Peer browser = HOME.sending("Cookie", login.replaceFirst("(?is).*?set-cookie: ([^;]+).*", "$1"));
+        assertThat(browser.http(site.port(), "POST /ui/logout")).startsWith(OK);
+        changePassword(site);
+        revoke(site);
+        site.operator()
+                .createToken(CreateTokenRequest.newBuilder()
+                        .setName("new")
+                        .addGrants(
+                                Grant.newBuilder().setRole(Grant.Role.ROLE_READ).setNamespace("test"))
+                        .build());
+
+        DrainResponse drained = site.operator()
+                .drain(DrainRequest.newBuilder()
+                        .setService(Site.service("billing"))
+                        .setInstance(Site.key(1))
+                        .setTimeoutMs(5_000)
+                        .build());
+        assertThat(drained.getPropagation().getComplete()).isTrue();
+        site.register("orders", 7777);
+        assertThat(receive(subscriber, 30_000)).contains("7777");
+    }
+
+    @Test
+    void pushesContinueAfterANewPasswordAndEndWithARevocation() throws IOException {
+        Site site = site("data", settings).as(operator);
+        DatagramSocket subscriber = subscribe(site, logIn(site, "ann"));
+
+        changePassword(site);
+        site.register("orders", 7777);
+        assertThat(receive(subscriber, 30_000)).contains("7777");
+
+        revoke(site);
+        site.deregister("orders", 7777, true);
+        assertThatThrownBy(() -> receive(subscriber, 500)).isInstanceOf(SocketTimeoutException.class);
+    }
+
+    @Test
     void longPollsKeepPlainConfigurationsAndGetNoSecret() throws Exception {
         Site site = site("data", settings).as(operator);
         String ann = logIn(site, "ann");
@@ -212,6 +268,27 @@ class OutdatedPollsTest extends Sites {
         revoke(site);
         assertThat(send(site, ann, READ + "plain")).startsWith(REJECTED);
         assertThat(send(site, ann, poll("plain"))).endsWith("\r\n\r\n");
+    }
+
+    private DatagramSocket subscribe(Site site, String token) throws IOException {
+        DatagramSocket socket = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
+        assertThat(send(site, token, "GET /v1/ns/instance/list?serviceName=orders&udpPort=" + socket.getLocalPort()))
+                .startsWith(OK);
+        Site.eventually(() -> assertThat(site.operator()
+                        .getPropagation(GetPropagationRequest.newBuilder()
+                                .setService(Site.service("orders"))
+                                .build())
+                        .getSubscribers())
+                .isOne());
+        return socket;
+    }
+
+    private static String receive(DatagramSocket socket, int timeoutMs) throws IOException {
+        DatagramPacket packet = new DatagramPacket(new byte[65_536], 65_536);
+        socket.setSoTimeout(timeoutMs);
+        socket.receive(packet);
+        InputStream bytes = new ByteArrayInputStream(packet.getData(), 0, packet.getLength());
+        return new String((packet.getData()[0] == 0x1f ? new GZIPInputStream(bytes) : bytes).readAllBytes(), UTF_8);
     }
 
     /** A poll of a client that has no content. */

@@ -14,10 +14,12 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.push.AwaitedPolls;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Outbox;
-import io.roster.server.push.ReturningSubscribers;
+import io.roster.server.push.PolledServices;
+import io.roster.server.push.Propagation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,6 +31,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * sends datagrams only to the address that the request's connection comes from. If it used the {@code clientIP} in the
  * request, an attacker could make it send traffic to a third party.
  *
- * <p>Thread: any for {@link #subscribe}, {@link #endAll} and {@link #close}; the rest is confined to one push loop. The
+ * <p>Thread: any for {@link #subscribe}, {@link #reauthorize} and {@link #close}; the rest is confined to one push loop. The
  * socket is opened for the first subscriber.
  */
 public final class UdpPush implements AutoCloseable {
@@ -47,6 +51,9 @@ public final class UdpPush implements AutoCloseable {
 
     /** Clients poll again when the cache time has passed. The next request must arrive within this time after that. */
     private static final long GRACE_MS = 5_000;
+
+    /** A client that runs acknowledges a datagram within this time, which includes the tick that reads the response. */
+    private static final long PROMPT_ACK_MS = 1_500;
 
     private static final long TICK_MS = 500;
 
@@ -62,7 +69,9 @@ public final class UdpPush implements AutoCloseable {
     private static final long DATAGRAM_BYTES = 10_000;
 
     private final Fanout fanout;
-    private final ReturningSubscribers returning;
+    private final PolledServices polled;
+    private final AwaitedPolls awaited;
+    private final Propagation propagation;
     private final EventLoop loop;
     private final InetSocketAddress source;
     private final int maxSubscriptions;
@@ -78,7 +87,7 @@ public final class UdpPush implements AutoCloseable {
     private @Nullable DatagramChannel channel;
 
     /** Runs while there are subscriptions. */
-    private volatile EventLoop.@Nullable Timer ticks;
+    private EventLoop.@Nullable Timer ticks;
 
     /**
      * The address and the list of a subscription.
@@ -88,12 +97,24 @@ public final class UdpPush implements AutoCloseable {
     public record Target(InetAddress address, int port, ServiceName service, String clusters, View view) {}
 
     /**
+     * What a poll has returned, and to whom.
+     *
+     * @param revision the revision of the list
+     * @param isEmpty whether the list had no instances, after which the client backs off
+     * @param readable the services that the caller may read, by its present permissions
+     */
+    public record Poll(long revision, boolean isEmpty, Predicate<ServiceName> readable) {}
+
+    /**
      * @param source the address to send from
      * @param maxSubscriptions the most subscriptions; further clients get no pushes and only poll
      * @param memory the limits for their memory, with the same effect
      */
     public UdpPush(
             Fanouts fanouts,
+            PolledServices polled,
+            AwaitedPolls awaited,
+            Propagation propagation,
             Limits limits,
             Switches switches,
             InetSocketAddress source,
@@ -101,7 +122,9 @@ public final class UdpPush implements AutoCloseable {
             Budget memory) {
         this.memory = memory;
         this.fanout = fanouts.all().get(0);
-        this.returning = fanouts.returning();
+        this.polled = polled;
+        this.awaited = awaited;
+        this.propagation = propagation;
         this.loop = fanout.loop();
         this.limits = limits;
         this.switches = switches;
@@ -110,25 +133,29 @@ public final class UdpPush implements AutoCloseable {
     }
 
     /**
-     * Pushes each list that is newer than {@code have}. The subscription ends when the client stops polling.
+     * Pushes each list that is newer than that of the poll. The subscription ends when the client stops polling.
      *
      * <p>If a client has got a push since its last poll, it discards the response to this one ({@code refreshOnly} in
      * {@code HostReactor}, Nacos 1.4). So one that may have lost its subscription meanwhile also gets this list as a push.
      *
      * @param info the description of the client for operators
      */
-    public void subscribe(Target target, ClientManager clients, ClientInfo info, long have) {
+    public void subscribe(Target target, ClientManager clients, ClientInfo info, Poll poll) {
         Client client = AddressClients.of(
                 clients, target.service(), target.address().getHostAddress(), target.port(), info, loop.nowMs());
         // An overloaded loop drops the subscription; the client subscribes again with its next poll.
-        boolean unused = loop.offer(() -> subscribe(target, client, info.principal(), have));
+        boolean unused = loop.offer(() -> subscribe(target, client, info.principal(), poll));
     }
 
-    private void subscribe(Target target, Client client, String principal, long have) {
-        returning.onPoll(switches.cacheMs());
+    private void subscribe(Target target, Client client, String principal, Poll poll) {
+        // The permission may have ended since the request was authorized.
+        if (!poll.readable().test(target.service())) {
+            return;
+        }
+        polled.onPoll(target.service(), switches.cacheMs());
         UdpSubscription present = subscriptions.get(target);
         if (present != null) {
-            present.renew(loop.nowMs(), have);
+            present.renew(loop.nowMs(), poll);
             return;
         }
         if (subscriptions.size() >= maxSubscriptions) {
@@ -145,7 +172,7 @@ public final class UdpPush implements AutoCloseable {
             return;
         }
         InetSocketAddress address = new InetSocketAddress(target.address(), target.port());
-        UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), reserved);
+        UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), poll, reserved);
         UdpEncoder encoder = new UdpEncoder(
                 target.clusters(),
                 target.view().healthyOnly(),
@@ -153,34 +180,22 @@ public final class UdpPush implements AutoCloseable {
                 limits,
                 serial::incrementAndGet,
                 fanout.clock());
+        boolean mayHaveMissedPushes = awaited.isFirstInterval() || propagation.isInDoubt(target.service());
         subscription.start(
                 fanout.open(client, encoder, subscription),
                 target.service(),
                 View.of(target.view().clusters(), false),
-                returning.mayPollersHaveMissedPushes() ? Outbox.HAVE_NOTHING : have);
+                mayHaveMissedPushes ? Outbox.HAVE_NOTHING : poll.revision());
         subscriptions.put(target, subscription);
         if (ticks == null) {
             ticks = loop.every(TICK_MS, this::tick);
         }
     }
 
-    /**
-     * Permissions have changed. The callers of the subscriptions are not stored, so all subscriptions end; clients with
-     * the permission subscribe again with their next poll. Any thread.
-     */
-    public void endAll() {
-        loop.execute(() -> {
-            if (!subscriptions.isEmpty()) {
-                returning.onPollersLost();
-            }
-            subscriptions.values().forEach(UdpSubscription::end);
-            subscriptions.clear();
-        });
-    }
-
-    /** Any thread. */
-    public boolean hasSubscribers() {
-        return ticks != null;
+    /** Ends the subscriptions whose last poll would be rejected for its permissions now. */
+    public void reauthorize() {
+        loop.execute(() -> endIf(
+                (target, subscription) -> !subscription.lastPoll().readable().test(target.service())));
     }
 
     boolean isEnabled() {
@@ -214,18 +229,32 @@ public final class UdpPush implements AutoCloseable {
     private void tick() {
         readAcks();
         long nowMs = loop.nowMs();
-        long lifetimeMs = switches.cacheMs() + GRACE_MS;
-        for (Map.Entry<Target, UdpSubscription> entry : new ArrayList<>(subscriptions.entrySet())) {
-            if (entry.getValue().isExpired(nowMs, lifetimeMs)) {
-                subscriptions.remove(entry.getKey());
-                entry.getValue().end();
-            } else {
-                entry.getValue().repeatIfLost(nowMs);
-            }
-        }
+        endIf((target, subscription) -> isGone(subscription, nowMs));
+        subscriptions.values().forEach(subscription -> subscription.repeatIfLost(nowMs));
         if (subscriptions.isEmpty() && ticks != null) {
             ticks.cancel();
             ticks = null;
+        }
+    }
+
+    /**
+     * After an empty list, a client backs off, so a missing poll says little. A missing acknowledgement then ends the
+     * subscription, or drains would wait a minute for a client that has stopped.
+     */
+    private boolean isGone(UdpSubscription subscription, long nowMs) {
+        long lateMs = nowMs - subscription.polledAtMs() - GRACE_MS;
+        boolean isBackingOff = subscription.lastPoll().isEmpty()
+                && lateMs <= PolledServices.BACKOFF_MS
+                && subscription.unconfirmedForMs(nowMs) < PROMPT_ACK_MS;
+        return lateMs > switches.cacheMs() && !isBackingOff;
+    }
+
+    private void endIf(BiPredicate<Target, UdpSubscription> hasEnded) {
+        for (Map.Entry<Target, UdpSubscription> entry : new ArrayList<>(subscriptions.entrySet())) {
+            if (hasEnded.test(entry.getKey(), entry.getValue())) {
+                subscriptions.remove(entry.getKey());
+                entry.getValue().end();
+            }
         }
     }
 

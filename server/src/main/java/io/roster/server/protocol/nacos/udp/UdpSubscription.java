@@ -24,7 +24,8 @@ final class UdpSubscription implements OutboundStream {
     private final InetSocketAddress address;
     private final Budget.Reservation memory;
     private @Nullable Outbox outbox;
-    private long renewedAtMs;
+    private UdpPush.Poll lastPoll;
+    private long polledAtMs;
     private @Nullable UdpDatagram pending;
     private long sentAtMs;
     private boolean isRepeated;
@@ -37,14 +38,18 @@ final class UdpSubscription implements OutboundStream {
     /** The client has this datagram or a later list. */
     private long receivedId;
 
+    /** When the oldest list was sent that the client has not confirmed. */
+    private long unconfirmedSinceMs;
+
     /** The client then discards the response to its next poll. */
     private boolean hasGotPushSincePoll;
 
-    UdpSubscription(UdpPush push, InetSocketAddress address, long nowMs, Budget.Reservation memory) {
+    UdpSubscription(UdpPush push, InetSocketAddress address, long nowMs, UdpPush.Poll poll, Budget.Reservation memory) {
         this.memory = memory;
         this.push = push;
         this.address = address;
-        this.renewedAtMs = nowMs;
+        this.polledAtMs = nowMs;
+        this.lastPoll = poll;
     }
 
     void start(Outbox newOutbox, ServiceName service, View view, long have) {
@@ -56,21 +61,26 @@ final class UdpSubscription implements OutboundStream {
         newOutbox.subscribe(service, view, have, revision -> {});
     }
 
-    /**
-     * The client has polled again.
-     *
-     * @param have the revision of the list in the response
-     */
-    void renew(long nowMs, long have) {
-        renewedAtMs = nowMs;
-        if (have >= sentRevision && !hasGotPushSincePoll) {
+    /** The client has polled again. */
+    void renew(long nowMs, UdpPush.Poll poll) {
+        polledAtMs = nowMs;
+        lastPoll = poll;
+        if (poll.revision() >= sentRevision && !hasGotPushSincePoll) {
             onReceived();
         }
         hasGotPushSincePoll = false;
     }
 
-    boolean isExpired(long nowMs, long lifetimeMs) {
-        return nowMs - renewedAtMs > lifetimeMs;
+    UdpPush.Poll lastPoll() {
+        return lastPoll;
+    }
+
+    long polledAtMs() {
+        return polledAtMs;
+    }
+
+    long unconfirmedForMs(long nowMs) {
+        return receivedId >= sentId ? 0 : nowMs - unconfirmedSinceMs;
     }
 
     void end() {
@@ -88,6 +98,9 @@ final class UdpSubscription implements OutboundStream {
     @Override
     public void send(Object message) {
         UdpDatagram datagram = (UdpDatagram) message;
+        if (receivedId >= sentId) {
+            unconfirmedSinceMs = push.nowMs();
+        }
         sentId = datagram.id();
         sentRevision = datagram.revision();
         if (!push.isEnabled() || datagram.isTooLarge()) {

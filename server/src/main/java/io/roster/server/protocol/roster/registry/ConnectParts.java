@@ -19,6 +19,7 @@ import io.roster.server.protocol.roster.call.OpenStreams;
 import io.roster.server.protocol.roster.call.ServerAddresses;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Outbox;
+import io.roster.server.push.ReturningSubscribers;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.transport.grpc.StreamLimits;
@@ -38,6 +39,7 @@ public record ConnectParts(
         RegisteredSpellings spellings,
         Fanouts fanouts,
         StartupGrace startupGrace,
+        ReturningSubscribers returning,
         Members members,
         ServerIdentity identity,
         Deregistrations deregistrations,

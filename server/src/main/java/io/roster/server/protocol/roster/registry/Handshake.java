@@ -214,7 +214,7 @@ final class Handshake {
             client.onReconnect(parts.registry().nowMs());
         }
         if (hasSession()) {
-            parts.fanouts().returning().onEarlierRun();
+            parts.returning().onEarlierRun();
         }
         return new NewClient(client, session);
     }

@@ -21,8 +21,9 @@ import io.roster.server.loop.ManualEventLoop;
 import io.roster.server.loop.ManualLoops;
 import io.roster.server.outcome.Ack;
 import io.roster.server.protocol.nacos.model.Switches;
+import io.roster.server.push.AwaitedPolls;
+import io.roster.server.push.PolledServices;
 import io.roster.server.push.Propagation;
-import io.roster.server.push.ReturningSubscribers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -32,9 +33,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,13 +59,17 @@ class UdpPushTest {
     private final Budget memory = new Budget("bytes", 100_000, 1, "subscribe less");
     private final UdpPush push = new UdpPush(
             node.fanouts(),
+            node.node().polled(),
+            node.node().awaitedPolls(),
+            node.node().propagation(),
             Limits.DEFAULT,
             switches,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             2,
             memory);
-    private final ReturningSubscribers returning = node.fanouts().returning();
-    private final Propagation propagation = new Propagation(registry, node.fanouts());
+    private final AwaitedPolls awaited = node.node().awaitedPolls();
+    private final Propagation propagation = node.node().propagation();
+    private Predicate<ServiceName> readable = service -> true;
     private DatagramSocket reader;
 
     @BeforeEach
@@ -88,7 +96,11 @@ class UdpPushTest {
     private void subscribe(ServiceName service, long have) {
         UdpPush.Target target =
                 new UdpPush.Target(InetAddress.getLoopbackAddress(), reader.getLocalPort(), service, "", View.ALL);
-        push.subscribe(target, node.clients(), info("r"), have);
+        push.subscribe(
+                target,
+                node.clients(),
+                info("r"),
+                new UdpPush.Poll(have, registry.snapshot(service).all().total() == 0, readable));
         loop.runUntilIdle();
     }
 
@@ -198,13 +210,14 @@ class UdpPushTest {
 
     @Test
     void aSubscriberThatStopsPollingIsRemoved() throws IOException {
+        publish(3);
         int timersBefore = loop.timers();
         subscribe();
         loops.advance(14_000);
         subscribe();
         loops.advance(14_000);
         publish(1);
-        receive();
+        acknowledge(receive());
 
         loops.advance(2_000);
         assertThat(loop.timers()).as("timers").isEqualTo(timersBefore);
@@ -213,19 +226,76 @@ class UdpPushTest {
     }
 
     @Test
-    void afterAChangeOfPermissionsPushesStopUntilTheNextPoll() throws IOException {
+    void theSubscriberOfAnEmptyServiceStaysThroughItsBackoff() throws IOException {
         subscribe();
-        push.endAll();
-        loop.runUntilIdle();
+        loops.advance(40_000);
         publish(1);
-        assertNothingReceived();
+        acknowledge(receive());
 
-        assertThat(isConfirmed()).isFalse();
-
-        subscribe();
-        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.1");
+        loops.advance(24_000);
         publish(2);
-        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.2");
+        acknowledge(receive());
+
+        loops.advance(2_000);
+        publish(3);
+        assertNothingReceived();
+    }
+
+    @Test
+    void aStoppedSubscriberOfAnEmptyServiceDoesNotFailADeregistration() {
+        subscribe();
+        loops.advance(20_000);
+        publish(1);
+
+        CompletableFuture<Boolean> confirmed = propagation.awaitConfirmations(SERVICE, 2_500);
+        loops.advance(1_000);
+        assertThat(confirmed).isNotDone();
+        publish(0);
+        loops.advance(1_400);
+
+        assertThat(confirmed).isCompletedWithValue(true);
+    }
+
+    @Test
+    void aChangeOfPermissionsEndsOnlyTheSubscriptionsThatHaveLostAccess() throws IOException {
+        Set<ServiceName> granted = new HashSet<>(Set.of(SERVICE));
+        readable = granted::contains;
+        subscribe();
+
+        push.reauthorize();
+        assertThat(isConfirmed()).isTrue();
+        publish(1);
+        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.1");
+
+        granted.clear();
+        push.reauthorize();
+        publish(2);
+        assertNothingReceived();
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void aPollThatWasAuthorizedBeforeARevocationDoesNotSubscribe() throws IOException {
+        readable = service -> false;
+        subscribe();
+        publish(1);
+
+        assertNothingReceived();
+    }
+
+    @Test
+    void theCallerOfTheLastPollCounts() throws IOException {
+        Set<ServiceName> ofOldLogin = new HashSet<>(Set.of(SERVICE));
+        readable = ofOldLogin::contains;
+        subscribe();
+        readable = service -> true;
+        subscribe();
+
+        ofOldLogin.clear();
+        push.reauthorize();
+        publish(1);
+
+        assertThat(frame(receive()).get("data").asText()).contains("10.0.0.1");
     }
 
     @Test
@@ -236,7 +306,10 @@ class UdpPushTest {
         assertNothingReceived();
         assertThat(isConfirmed()).isTrue();
 
-        returning.onPollersLost();
+        // Its later polls have gone to the other member.
+        PolledServices polled = node.node().polled();
+        polled.onReport(2, polled.own());
+        awaited.onMemberLost();
         loops.advance(10_000);
         assertThat(isConfirmed()).isFalse();
 
@@ -252,15 +325,14 @@ class UdpPushTest {
 
     @Test
     void withoutSuchClientsALostMemberDelaysNothing() {
-        returning.onPollersLost();
+        awaited.onMemberLost();
 
         assertThat(isConfirmed()).isTrue();
     }
 
     @Test
     void aRestartedServerPushesTheListToClientsThatReturn() throws IOException {
-        returning.onStart(() -> true);
-        returning.onEarlierRun();
+        node.node().returning().onEarlierRun();
         publish(1);
         loops.advance(10_000);
 

@@ -20,6 +20,7 @@ import io.roster.server.protocol.nacos.model.ServiceInfo;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.protocol.nacos.udp.UdpPush;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.http.BoundedBytes;
 import io.roster.server.transport.http.Exchange;
@@ -91,13 +92,17 @@ final class ListCalls {
         // The exchange drops its parameters with the response.
         ClientInfo subscriber =
                 udpPort > 0 ? InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort) : null;
+        Caller caller = exchange.caller();
         ServiceSnapshot snapshot = answer(exchange, service, clusters, view, false);
         if (subscriber != null) {
+            boolean isEmpty = snapshot.select(view, ListConsumer.Dialect.NACOS)
+                    .instances()
+                    .isEmpty();
             udp.subscribe(
                     new UdpPush.Target(exchange.peer().getAddress(), udpPort, service, clusters, view),
                     clients,
                     subscriber.reporting(parameters.text("clientIP", ""), ""),
-                    snapshot.revision());
+                    new UdpPush.Poll(snapshot.revision(), isEmpty, access.readable(caller)));
         }
     }
 
