@@ -160,7 +160,9 @@ class EvictionRuleTest {
             for (Set<Fact> facts : Sets.powerSet(Set.of(Fact.MASS, Fact.UNREACHABLE))) {
                 Case accepting = new Case(kind, cause, Ports.ACCEPT, facts);
                 long graceMs = cause == Cause.MEMBER_LOST ? accepting.graceMs() : timesMs.get(0);
-                long returnMs = timesMs.get(facts.contains(Fact.MASS) ? 2 : 1);
+                // A row can have a second return time, for the loss of a member.
+                long usualMs = timesMs.get(cause == Cause.MEMBER_LOST ? timesMs.size() - 2 : 1);
+                long returnMs = facts.contains(Fact.MASS) ? timesMs.get(timesMs.size() - 1) : usualMs;
 
                 assertThat(accepting.leavesAtMs(rule, 0, null))
                         .as("%s", accepting)
@@ -178,7 +180,7 @@ class EvictionRuleTest {
         "LEASE, NO_HEARTBEAT, MINORITY, 90000, '', 120000",
         "SESSION, STREAM_BROKE, MINORITY, 90000, '', 90000",
         "SESSION, STREAM_BROKE, MINORITY, 90000, MASS, 150000",
-        "QUICK_NACOS, MEMBER_LOST, MINORITY, 10000, '', 30000",
+        "QUICK_NACOS, MEMBER_LOST, MINORITY, 10000, '', 45000",
         "SESSION, RESTORED, STARTING, 590000, MASS, 600000"
     })
     void theReturnTimeBeginsWhenAHoldEnds(
@@ -216,7 +218,7 @@ class EvictionRuleTest {
     @CsvSource({
         "'', STREAM_BROKE, false, 20000",
         "'', RESTORED, false, 20000",
-        "'', MEMBER_LOST, false, 20000",
+        "'', MEMBER_LOST, false, 35000",
         "'', MEMBER_LOST, true, 60000",
         "40s, STREAM_BROKE, false, 40000",
         "40s, MEMBER_LOST, true, 60000",

@@ -38,6 +38,9 @@ public record EvictionRule(
     /** The return time of the Nacos clients that {@link NacosLibraries#returnsQuickly return quickly}. */
     private static final long QUICK_NACOS_GRACE_MS = 20_000;
 
+    /** The same after the loss of their member. A member that only seems to have crashed keeps its Nacos clients. */
+    private static final long QUICK_NACOS_FAILOVER_MS = 35_000;
+
     /** The heartbeat timeout of Nacos. Clients with a longer one, such as Eureka's, also wait longer for a response. */
     private static final double USUAL_TIMEOUT_MS = 15_000;
 
@@ -201,9 +204,10 @@ public record EvictionRule(
     }
 
     private long returnMs(Missing client) {
+        long quickMs = client.cause == Cause.MEMBER_LOST ? QUICK_NACOS_FAILOVER_MS : QUICK_NACOS_GRACE_MS;
         return switch (client.kind) {
             case SESSION -> 0;
-            case QUICK_NACOS -> isNacosGraceSet ? nacosGraceMs : QUICK_NACOS_GRACE_MS;
+            case QUICK_NACOS -> isNacosGraceSet ? nacosGraceMs : quickMs;
             case NACOS -> nacosGraceMs;
             case LEASE -> client.limitMs;
         };

@@ -271,7 +271,7 @@ class MissingClientsTest {
         register(Kind.QUICK_NACOS, A);
         loseMember(restarts);
 
-        assertListedAfter(restarts ? 29_000 : 19_000, A, B, C);
+        assertListedAfter(restarts ? 29_000 : 34_000, A, B, C);
         assertListedAfter(4_000, B, C);
     }
 
