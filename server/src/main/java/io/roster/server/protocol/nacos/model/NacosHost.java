@@ -10,6 +10,7 @@ import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * One instance in the JSON format that all Nacos protocols share. Immutable.
@@ -48,7 +49,10 @@ public record NacosHost(ServiceName service, Instance instance, HeartbeatLimits 
         json.writeStringField("clusterName", key.cluster());
         json.writeStringField("serviceName", GroupedName.of(service));
         json.writeObjectFieldStart("metadata");
-        for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
+        // Nacos 1.x compares instances as text, and the order of an immutable map differs from one JVM to the next.
+        Map<String, String> metadata =
+                instance.metadata().size() > 1 ? new TreeMap<>(instance.metadata()) : instance.metadata();
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
             json.writeStringField(entry.getKey(), entry.getValue());
         }
         json.writeEndObject();
