@@ -27,7 +27,10 @@ final class LostSubscribers {
     /** Clients that still run connect again within this time if the network works. */
     static final long KEPT_MS = 5_000;
 
-    /** If more are lost within {@link #KEPT_MS}, the oldest ones are forgotten. About 200 bytes each. */
+    /** One that is lost during a wait counts until that wait ends, and no wait is longer than this. */
+    private static final long REMEMBERED_MS = 30_000;
+
+    /** If more are lost within {@link #REMEMBERED_MS}, the oldest ones are forgotten. About 200 bytes each. */
     private static final int MAX = 50_000;
 
     /** In the order of the losses. Guarded by this. */
@@ -69,7 +72,8 @@ final class LostSubscribers {
         if (lost.size() >= MAX) {
             forget(lost.keySet().iterator().next());
         }
-        lost.put(key, new Lost(subscription, before == null ? 1 : before.count() + 1, nowMs, confirms));
+        int others = before == null || nowMs - before.lostAtMs() >= KEPT_MS ? 0 : before.count();
+        lost.put(key, new Lost(subscription, others + 1, nowMs, confirms));
         keys.computeIfAbsent(key.service(), service -> new HashSet<>(2)).add(key);
         size = lost.size();
     }
@@ -121,14 +125,19 @@ final class LostSubscribers {
         return returned.get();
     }
 
-    /** The lost subscribers of a service that have not returned yet. */
-    synchronized List<SubscriberProgress> of(ServiceName service, long nowMs) {
+    /**
+     * The subscribers of a service that have not returned, and were lost a short time ago or during a wait. Otherwise a
+     * frozen subscriber would seem to have the list as soon as the wait outlasts its connection.
+     */
+    synchronized List<SubscriberProgress> of(ServiceName service, long waitStartMs, long nowMs) {
         forgetOld(nowMs);
         size = lost.size();
         List<SubscriberProgress> found = new ArrayList<>();
         for (Key key : keys.getOrDefault(service, Set.of())) {
             Lost entry = lost.get(key);
-            if (entry != null && !entry.hasCrashed()) {
+            if (entry != null
+                    && !entry.hasCrashed()
+                    && (nowMs - entry.lostAtMs() < KEPT_MS || entry.lostAtMs() > waitStartMs)) {
                 SubscriptionView last = entry.last();
                 SubscriberProgress progress = SubscriberProgress.of(
                         State.DISCONNECTED, last.client(), last.view(), last.sentRevision(), nowMs - entry.lostAtMs());
@@ -141,7 +150,7 @@ final class LostSubscribers {
     private void forgetOld(long nowMs) {
         while (!lost.isEmpty()) {
             Map.Entry<Key, Lost> oldest = lost.entrySet().iterator().next();
-            if (nowMs - oldest.getValue().lostAtMs() < KEPT_MS) {
+            if (nowMs - oldest.getValue().lostAtMs() < REMEMBERED_MS) {
                 return;
             }
             forget(oldest.getKey());

@@ -190,6 +190,7 @@ public final class Propagation {
 
         private final ServiceName service;
         private final LongSupplier wanted;
+        private final long startMs = loop.nowMs();
         private final long deadlineMs;
         private final boolean skipsSilent;
         private final CompletableFuture<SubscriberReport> report = new CompletableFuture<>();
@@ -230,7 +231,7 @@ public final class Propagation {
         }
 
         private void whenReturned(SubscriberReport connected, long returnedBefore) {
-            List<SubscriberProgress> lost = fanouts.lost().of(service, loop.nowMs());
+            List<SubscriberProgress> lost = fanouts.lost().of(service, startMs, loop.nowMs());
             boolean hasTime = loop.nowMs() < deadlineMs;
             long patienceMs = skipsSilent ? registry.traffic().deregistrationWaitMs() : Long.MAX_VALUE;
             if (hasTime && lost.stream().anyMatch(each -> each.behindMs() < patienceMs)) {

@@ -174,6 +174,23 @@ class PropagationTest {
     }
 
     @Test
+    void aFrozenSubscriberDoesNotCountAsConfirmedWhenTheWaitOutlastsItsConnection() {
+        TestStream frozen = confirmingSubscriber();
+        Future<Propagation> answer = waits(0, 15_000);
+        wire.node().advance(4_000);
+        frozen.cancels();
+        wire.node().advance(10_500);
+
+        Propagation propagation = afterTimeout(answer);
+
+        assertThat(propagation.getComplete()).isFalse();
+        assertThat(propagation.getProgress(0).getState()).isEqualTo(State.STATE_DISCONNECTED);
+        assertThat(afterTimeout(waits(0, 1_000)).getComplete())
+                .as("a repeated wait")
+                .isTrue();
+    }
+
+    @Test
     void ifTooManyWaitADrainIsAnsweredAtOnce() {
         confirmingSubscriber();
         for (int i = 0; i < 100; i++) {
