@@ -9,7 +9,6 @@ import io.roster.server.core.model.SelfPreservationLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.report.HeldRemovals;
 import io.roster.server.core.report.RemovalReason;
-import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,7 +27,6 @@ final class SelfPreservation {
 
     private static final Logger log = LoggerFactory.getLogger(SelfPreservation.class);
 
-    private final EventLoop loop;
     private final SelfPreservationLimits limits;
     private final RegistryCounters counters;
     private final Claims claims;
@@ -36,8 +34,7 @@ final class SelfPreservation {
     /** The services that have lost an instance recently. */
     private final Set<ServiceState> services = new LinkedHashSet<>();
 
-    SelfPreservation(EventLoop loop, SelfPreservationLimits limits, RegistryCounters counters, Claims claims) {
-        this.loop = loop;
+    SelfPreservation(SelfPreservationLimits limits, RegistryCounters counters, Claims claims) {
         this.limits = limits;
         this.counters = counters;
         this.claims = claims;

@@ -42,7 +42,7 @@ final class ShardState {
 
         this.claims = new Claims(loop, clock, limits, counters, eurekaIds, removed, epoch);
         this.remoteClaims = new RemoteClaims(loop, clock, limits, claims);
-        this.selfPreservation = new SelfPreservation(loop, limits.selfPreservation(), counters, claims);
+        this.selfPreservation = new SelfPreservation(limits.selfPreservation(), counters, claims);
         this.heartbeats = new Heartbeats(loop, claims, selfPreservation);
         this.addresses = new AddressCorrection(rules, claims, remoteClaims);
     }
