@@ -132,8 +132,8 @@ public enum Setting {
             "40000",
             ValueType.millis(0, 3_600_000),
             "Grace period of a disconnected Nacos gRPC client: its instances stay listed this long if they"
-                    + " still accept connections. Unless you set this, Java and Go clients get 20 s, or 35 s if their member is lost. Python needs"
-                    + " 30 s. Shorten it if a proxy accepts connections for stopped applications. Requires"
+                    + " accept connections. Unless you set this, Java and Go clients get 20 s, or 35 s in a failover."
+                    + " Python needs 30 s. Shorten it if a proxy accepts for stopped applications. Requires"
                     + " check-lost-clients."),
     DATA_DIR(
             Group.SERVER,
