@@ -13,6 +13,7 @@ import io.roster.server.transport.dns.DnsEndpoint;
 import io.roster.server.transport.grpc.GrpcEndpoint;
 import io.roster.server.transport.grpc.RequestLimits;
 import io.roster.server.transport.http.HttpEndpoint;
+import io.roster.server.worker.Purpose;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class ServerPorts {
         grpc.accept();
         http.accept();
         if (dns != null) {
-            dns.accept();
+            dns.accept(base.workers().open(new Purpose("dns-addresses", "scans for addresses", 1, 1)));
         }
     }
 

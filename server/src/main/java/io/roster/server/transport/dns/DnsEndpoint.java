@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.dns;
 
-import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -14,15 +13,14 @@ import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutHandler;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
+import io.roster.server.worker.Lane;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The DNS port: UDP, and TCP for long answers (RFC 7766). It has threads of its own, so that many queries do not delay the
- * registry. Thread: any.
+ * registry. Thread: any but an event loop.
  */
 public final class DnsEndpoint implements AutoCloseable {
 
@@ -30,9 +28,7 @@ public final class DnsEndpoint implements AutoCloseable {
     private static final int LENGTH_BYTES = 2;
 
     /** Longer messages are not answered: no query with one question needs as much. */
-    private static final int MAX_QUERY_BYTES = 1_024;
-
-    private static final int QUERIES_PER_READ = 32;
+    static final int MAX_QUERY_BYTES = 1_024;
 
     /** A connection without a query for this time is closed. */
     private static final int IDLE_S = 10;
@@ -45,10 +41,16 @@ public final class DnsEndpoint implements AutoCloseable {
     private static final int BACKLOG = 1_024;
 
     private final NettyEventLoops loops;
-    private final List<Channel> channels = new ArrayList<>();
+    private final Channel listener;
+    private final DnsSockets datagrams;
 
-    private DnsEndpoint(NettyEventLoops loops) {
+    private DnsEndpoint(NettyEventLoops loops, InetSocketAddress address, int threads, DnsHandler handler)
+            throws IOException {
         this.loops = loops;
+        this.listener = listen(loops, address, handler);
+        // If any free port was chosen, the datagrams use the same one.
+        int port = ((InetSocketAddress) listener.localAddress()).getPort();
+        this.datagrams = new DnsSockets(loops, threads, new InetSocketAddress(address.getAddress(), port), handler);
     }
 
     /**
@@ -59,12 +61,12 @@ public final class DnsEndpoint implements AutoCloseable {
      */
     public static DnsEndpoint open(InetSocketAddress address, int threads, DnsHandler handler) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            DnsEndpoint endpoint = new DnsEndpoint(new NettyEventLoops("roster-dns", threads, 1));
+            NettyEventLoops loops = new NettyEventLoops("roster-dns", threads, 1);
             try {
-                endpoint.listen(address, threads, handler);
-                return endpoint;
+                return new DnsEndpoint(loops, address, threads, handler);
             } catch (IOException | RuntimeException failure) {
-                endpoint.close();
+                // This closes their channels too.
+                loops.close();
                 // A port that is free for TCP may be taken for UDP.
                 if (address.getPort() != 0 || attempt == MAX_ATTEMPTS) {
                     throw failure;
@@ -73,10 +75,11 @@ public final class DnsEndpoint implements AutoCloseable {
         }
     }
 
-    private void listen(InetSocketAddress address, int threads, DnsHandler handler) throws IOException {
+    private static Channel listen(NettyEventLoops loops, InetSocketAddress address, DnsHandler handler)
+            throws IOException {
         ConnectionLimit connections =
                 new ConnectionLimit("DNS connections", MAX_CONNECTIONS, MAX_CONNECTIONS / 10, System::nanoTime);
-        add(new ServerBootstrap()
+        return awaitBound(new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(() -> loops.newListener(connections, new NewConnections()))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -95,42 +98,36 @@ public final class DnsEndpoint implements AutoCloseable {
                     }
                 })
                 .bind(address));
-        // Any free port was chosen: the datagrams use the same one.
-        InetSocketAddress bound = new InetSocketAddress(address.getAddress(), port());
-        int sockets = loops.canShareDatagramPort() ? threads : 1;
-        for (int i = 0; i < sockets; i++) {
-            Bootstrap datagrams = new Bootstrap()
-                    .group(loops.group())
-                    .channelFactory(() -> loops.newDatagramChannel(MAX_QUERY_BYTES, QUERIES_PER_READ))
-                    .option(ChannelOption.AUTO_READ, false)
-                    .handler(new DnsDatagramHandler(handler));
-            add(datagrams.bind(bound));
-        }
     }
 
-    private void add(ChannelFuture binding) throws IOException {
-        channels.add(binding.channel());
+    /** Netty closes a channel that it cannot bind. */
+    static Channel awaitBound(ChannelFuture binding) throws IOException {
         Throwable failure = binding.awaitUninterruptibly().cause();
         if (failure != null) {
             throw failure instanceof IOException io ? io : new IOException(failure);
         }
+        return binding.channel();
     }
 
-    /** Answers queries from now on. */
-    public void accept() {
-        channels.forEach(channel -> channel.config().setAutoRead(true));
+    /**
+     * Answers queries from now on.
+     *
+     * @param scans looks for new addresses of this machine
+     */
+    public void accept(Lane scans) {
+        datagrams.accept(scans);
+        listener.config().setAutoRead(true);
     }
 
     /** The port that was bound. */
     public int port() {
-        return ((InetSocketAddress) channels.get(0).localAddress()).getPort();
+        return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
     @Override
     public void close() {
-        for (Channel channel : channels) {
-            channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
-        }
+        listener.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        datagrams.close();
         loops.close();
     }
 }

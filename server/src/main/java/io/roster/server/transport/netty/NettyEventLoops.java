@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.DatagramChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketProtocolFamily;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDatagramChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
@@ -24,6 +25,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.TrustedProxies;
+import java.net.StandardSocketOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -105,7 +107,7 @@ public final class NettyEventLoops implements AutoCloseable {
     }
 
     /**
-     * A new socket for short datagrams; longer ones are cut.
+     * A new socket for short datagrams; longer ones are cut. It can share its port with other such sockets.
      *
      * @param maxBytes the longest datagram that is read completely
      * @param maxBatch how many are read together, if the system can do this
@@ -118,6 +120,7 @@ public final class NettyEventLoops implements AutoCloseable {
             channel = shared;
         } else {
             channel = new NioDatagramChannel();
+            channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         }
         // The system may grant less. Datagrams that do not fit are lost.
         channel.config().setReceiveBufferSize(DATAGRAM_BUFFER_BYTES);
