@@ -225,6 +225,21 @@ class LdapIT {
     }
 
     @Test
+    void oneOutdatedPasswordDoesNotLockOutTheLastVerifiedOne() throws IOException {
+        LoginService logins = Objects.requireNonNull(access.logins());
+        assertThat(outcome("developer", "secret")).isEqualTo(DEVELOPER);
+        Files.writeString(directory.resolve("ldap-password"), "outdated");
+        nowMs.addAndGet(3_600_000);
+        assertThat(outcome("developer", "secret")).isEqualTo(OUTAGE);
+
+        for (int i = 0; i < 30; i++) {
+            assertThat(logins.lastVerified("developer", "former", HOST)).isEmpty();
+        }
+
+        assertThat(logins.lastVerified("developer", "secret", HOST)).isPresent();
+    }
+
+    @Test
     void aServerThatIsDownIsSkippedAndTokensNeedNone() throws IOException {
         String down = "ldaps://127.0.0.1:" + RosterProcess.freePorts();
         restart(ldap -> ldap.withArray("urls").insert(0, down));

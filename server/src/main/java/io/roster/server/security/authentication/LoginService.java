@@ -170,7 +170,7 @@ public final class LoginService implements AutoCloseable {
             return Optional.empty();
         }
         return ldapChecks
-                .checkAtOnce(LdapSearch.fold(name), host, () -> verified.find(users, ldap, name, password))
+                .checkAtOnce(LdapSearch.fold(name), password, host, () -> verified.find(users, ldap, name, password))
                 .map(match -> users.admit(ldap.principal(match)))
                 .map(user -> user.provenBy(new VerifiedCredential.Login(null, users.mark(user.name()), 0, "")));
     }

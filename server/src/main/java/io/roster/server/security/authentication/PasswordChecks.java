@@ -152,12 +152,20 @@ final class PasswordChecks<T> implements AutoCloseable {
     }
 
     /** Runs a quick comparison on the caller's thread, within the limits of failed logins. Empty beyond them. */
-    Optional<T> checkAtOnce(String name, String host, Supplier<Optional<T>> comparison) {
+    Optional<T> checkAtOnce(String name, String password, String host, Supplier<Optional<T>> comparison) {
         String network = ClientNetwork.of(host);
         Source source = new Source(network, digest(name, network));
+        String digest = digest(name, password);
         synchronized (this) {
-            Optional<T> result = takeAttempt(source) > 0 ? Optional.empty() : comparison.get();
-            result.ifPresent(correct -> giveBackAttempt(source));
+            if (checked.getIfPresent(digest) != null) {
+                // It was counted when it was wrong. It can have become right since.
+                return comparison.get();
+            }
+            if (takeAttempt(source) > 0) {
+                return Optional.empty();
+            }
+            Optional<T> result = comparison.get();
+            result.ifPresentOrElse(correct -> giveBackAttempt(source), () -> checked.put(digest, result));
             return result;
         }
     }
