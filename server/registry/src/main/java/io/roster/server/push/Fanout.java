@@ -70,6 +70,19 @@ public final class Fanout implements SnapshotListener {
     private final Map<PushProtocol, DelayHistogram> delays = new EnumMap<>(PushProtocol.class);
     private volatile boolean muted;
 
+    /** Listens instead of this object while a feed has no explicit subscription. */
+    private final SnapshotListener implicit = new SnapshotListener() {
+        @Override
+        public void onSnapshot(ServiceSnapshot snapshot) {
+            Fanout.this.onSnapshot(snapshot);
+        }
+
+        @Override
+        public boolean isImplicit() {
+            return true;
+        }
+    };
+
     Fanout(Registry registry, EventLoop loop, LostSubscribers lost, Deliveries deliveries) {
         this.deliveries = deliveries;
         this.registry = registry;
@@ -323,20 +336,20 @@ public final class Fanout implements SnapshotListener {
      */
     ServiceFeed join(ServiceName service, View view, SubscriptionKind kind, Client client) {
         assert loop.inLoop();
-        if (kind == SubscriptionKind.IMPLICIT
+        boolean isExplicit = kind == SubscriptionKind.EXPLICIT;
+        if (!isExplicit
                 && !registry.exists(service)
                 && !registry.lists().states().isIncomplete()) {
-            // It would use up the room for subscribed services that do not exist.
             throw RegistryException.notFound("the service " + service + " does not exist in its namespace");
         }
         ServiceFeed feed = feeds.get(service);
         if (feed == null) {
             feed = new ServiceFeed(registry.snapshot(service));
-            if (!registry.exists(service)) {
+            if (isExplicit && !registry.exists(service)) {
                 feed.charge(client.usage());
             }
             try {
-                registry.subscribe(service, this);
+                registry.subscribe(service, isExplicit ? this : implicit);
             } catch (RegistryException refusal) {
                 feed.close();
                 throw refusal;
@@ -344,8 +357,15 @@ public final class Fanout implements SnapshotListener {
             feeds.put(service, feed);
         } else {
             feed.checkRoom(view, kind, client);
+            if (isExplicit && feed.explicit == 0) {
+                if (!registry.exists(service)) {
+                    feed.charge(client.usage());
+                }
+                replaceListener(service, implicit, this);
+            }
             push(registry.snapshot(service));
         }
+        feed.explicit += isExplicit ? 1 : 0;
         subscriptions.incrementAndGet();
         return feed;
     }
@@ -357,10 +377,21 @@ public final class Fanout implements SnapshotListener {
         deliveries.end(subscription, loop.wallClockMs());
         feed.remove(subscription);
         subscriptions.decrementAndGet();
+        boolean wasLastExplicit = subscription.kind() == SubscriptionKind.EXPLICIT && --feed.explicit == 0;
+        if (wasLastExplicit) {
+            feed.close();
+        }
         if (feed.subscriptions().isEmpty()) {
             feeds.remove(feed.service());
-            feed.close();
-            registry.unsubscribe(feed.service(), this);
+            registry.unsubscribe(feed.service(), wasLastExplicit ? this : implicit);
+        } else if (wasLastExplicit) {
+            replaceListener(feed.service(), this, implicit);
         }
+    }
+
+    /** In this order, so that the service stays held and no list is missed. */
+    private void replaceListener(ServiceName service, SnapshotListener before, SnapshotListener next) {
+        registry.listen(service, next);
+        registry.unsubscribe(service, before);
     }
 }

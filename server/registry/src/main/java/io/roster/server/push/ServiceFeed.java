@@ -42,6 +42,9 @@ final class ServiceFeed {
     /** Who is charged for the service, because it did not exist when it was subscribed to; null if it did. */
     private @Nullable PrincipalUsage payer;
 
+    /** How many of the subscriptions are explicit. */
+    int explicit;
+
     /** Whether a push to the subscriptions is under way. */
     boolean isPushing;
 
@@ -144,7 +147,7 @@ final class ServiceFeed {
     }
 
     /**
-     * Charges the service to the principal of its first subscriber, since it does not exist.
+     * Charges the service to the principal of its first explicit subscriber, since it does not exist.
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if this principal awaits too many services
      */
@@ -161,7 +164,7 @@ final class ServiceFeed {
         }
     }
 
-    /** The feed has lost its last subscription. */
+    /** The feed has lost its last explicit subscription. */
     void close() {
         if (payer != null) {
             payer.addAwaitedServices(-1);

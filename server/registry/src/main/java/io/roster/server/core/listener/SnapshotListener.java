@@ -13,4 +13,9 @@ public interface SnapshotListener {
 
     /** A service has a new list. */
     void onSnapshot(ServiceSnapshot snapshot);
+
+    /** Whether it stands only for implicit subscriptions, which take nothing from the limits of others. Constant. */
+    default boolean isImplicit() {
+        return false;
+    }
 }

@@ -11,7 +11,6 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.RisingClock;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -83,13 +82,15 @@ public final class Inheritance {
         String wanted = lineage.isEmpty() || list.listeners().isEmpty()
                 ? null
                 : lineage.parentOf(service.name().namespace());
-        if (Objects.equals(wanted, before == null ? null : before.name.namespace())) {
+        if (before == null
+                ? wanted == null
+                : before.name.namespace().equals(wanted) && before.isImplicit == service.isImplicit) {
             return;
         }
         ParentList next = wanted == null
                 ? null
                 : new ParentList(
-                        shard.loop(), list, registry.snapshot(service.name().in(wanted)));
+                        shard.loop(), list, registry.snapshot(service.name().in(wanted)), service.isImplicit);
         list.parent = next;
         list.changes();
         if (before != null) {
@@ -106,16 +107,23 @@ public final class Inheritance {
         private final EventLoop loop;
         private final PublishedList child;
         private final ServiceName name;
+        private final boolean isImplicit;
         private ServiceSnapshot latest;
 
         /** Whether the child has not published {@link #latest} yet. */
         private boolean isNew = true;
 
-        private ParentList(EventLoop loop, PublishedList child, ServiceSnapshot latest) {
+        private ParentList(EventLoop loop, PublishedList child, ServiceSnapshot latest, boolean isImplicit) {
             this.loop = loop;
             this.child = child;
             this.name = latest.service();
+            this.isImplicit = isImplicit;
             this.latest = latest;
+        }
+
+        @Override
+        public boolean isImplicit() {
+            return isImplicit;
         }
 
         @Override

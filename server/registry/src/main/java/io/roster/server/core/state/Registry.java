@@ -280,12 +280,12 @@ public final class Registry {
      * @throws RegistryException RESOURCE_EXHAUSTED if the server holds too many services
      */
     public void subscribe(ServiceName service, SnapshotListener listener) {
-        shardOf(service).services().checkRoomForSubscriber(service);
+        shardOf(service).services().checkRoomForSubscriber(service, listener);
         listen(service, listener);
     }
 
     /** The same without a limit. */
-    void listen(ServiceName service, SnapshotListener listener) {
+    public void listen(ServiceName service, SnapshotListener listener) {
         RegistryShard shard = shardOf(service);
         shard.loop().run(() -> shard.subscribe(service, listener, inheritance));
     }

@@ -49,6 +49,12 @@ final class RegistryCounters {
     /** The estimated memory of the services that only have subscribers; {@link #bytes} includes it. */
     final AtomicLong awaitedBytes = new AtomicLong();
 
+    /** The part of {@link #awaited} that only has implicit subscribers. */
+    final AtomicLong implicit = new AtomicLong();
+
+    /** The same for {@link #awaitedBytes}. */
+    final AtomicLong implicitBytes = new AtomicLong();
+
     /** Registrations that this server's clients have added, and persistent ones. A changed registration is not added. */
     final LongAdder added = new LongAdder();
 

@@ -198,6 +198,7 @@ public final class RegistryShard {
         assert loop.inLoop();
         ServiceState service = state.services.hold(name);
         service.list().listeners().add(listener);
+        state.services.onListeners(service);
         inheritance.follow(this, service);
         listener.onSnapshot(inheritance.orInherited(service.list().snapshot()));
     }
@@ -208,6 +209,7 @@ public final class RegistryShard {
         ServiceState service = find(name);
         if (service != null && service.list().listeners().remove(listener)) {
             service.list().subscribedUntil(loop.nowMs());
+            state.services.onListeners(service);
             inheritance.follow(this, service);
             dropIfUnused(service);
         }

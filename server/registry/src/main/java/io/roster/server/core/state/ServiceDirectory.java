@@ -3,6 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.listener.ServiceNamesListener;
+import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
@@ -115,22 +116,23 @@ final class ServiceDirectory {
 
     /**
      * The same for a subscription. Services that do not exist may use only a part of each limit, so that subscribers
-     * cannot keep programs from registering.
+     * cannot keep programs from registering. Those with only implicit subscribers count only for an implicit one.
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if there is no room
      */
-    void checkRoomForSubscriber(ServiceName name) {
+    void checkRoomForSubscriber(ServiceName name, SnapshotListener listener) {
         if (services.containsKey(name)) {
             return;
         }
         checkRoom(name);
         long maxServices = Math.max(1, limits.services() / AWAITED_PART);
         long maxBytes = limits.memory().registryBytes() / AWAITED_PART;
-        if (counters.awaited.get() >= maxServices) {
+        if (counters.awaited.get() - (listener.isImplicit() ? 0 : counters.implicit.get()) >= maxServices) {
             throw RegistryException.exhausted(
                     "subscribed services that do not exist", maxServices, "raise max-services");
         }
-        if (counters.awaitedBytes.get() + MemoryLimits.of(name) > maxBytes) {
+        long bytes = counters.awaitedBytes.get() - (listener.isImplicit() ? 0 : counters.implicitBytes.get());
+        if (bytes + MemoryLimits.of(name) > maxBytes) {
             throw RegistryException.exhausted(
                     "bytes of subscribed services that do not exist", maxBytes, "raise max-registry-bytes");
         }
@@ -139,6 +141,24 @@ final class ServiceDirectory {
     private void countAwaited(ServiceState service, int more) {
         counters.awaited.addAndGet(more);
         counters.awaitedBytes.addAndGet(more * MemoryLimits.of(service.name()));
+        if (service.isImplicit) {
+            countImplicit(service, more);
+        }
+    }
+
+    private void countImplicit(ServiceState service, int more) {
+        counters.implicit.addAndGet(more);
+        counters.implicitBytes.addAndGet(more * MemoryLimits.of(service.name()));
+    }
+
+    /** A service has gained or lost a listener. */
+    void onListeners(ServiceState service) {
+        List<SnapshotListener> listeners = service.list().listeners();
+        boolean isImplicit = !listeners.isEmpty() && listeners.stream().allMatch(SnapshotListener::isImplicit);
+        if (isImplicit != service.isImplicit && !service.listed) {
+            countImplicit(service, isImplicit ? 1 : -1);
+        }
+        service.isImplicit = isImplicit;
     }
 
     /** Returns a service and adds it if it is not held. Does not check the limit; see {@link #checkRoom}. */

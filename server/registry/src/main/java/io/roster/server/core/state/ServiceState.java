@@ -77,6 +77,9 @@ public final class ServiceState {
     /** Whether the service is in the shard's list of names. */
     boolean listed;
 
+    /** Whether it has listeners, and only implicit ones. Only {@link ServiceDirectory} sets it. */
+    boolean isImplicit;
+
     /** The highest {@link Registration#arrivedMs} that it has had. */
     long lastArrivalMs = Long.MIN_VALUE;
 
