@@ -7,6 +7,11 @@ import { execFileSync } from 'node:child_process';
 import { base, open, page, publish, register } from './browser.mjs';
 
 await register("o'rders", '10.0.0.1');
+await fetch(`${base}/roster.v1.Registry/RegisterInstance`, {
+  method: 'POST',
+  headers: { 'Content-Type': 'application/json' },
+  body: JSON.stringify({ service: { group: '--json', name: 'bills' }, instance: { ip: '10.0.0.2', port: 80 } }),
+});
 await publish('orders.yaml', 'limit: 5');
 await fetch(`${base}/roster.v1.Config/StartRollout`, {
   method: 'POST',
@@ -18,7 +23,7 @@ const printed = new Set();
 for (const path of ['', 'services?search=rde', "service/public/DEFAULT_GROUP/o'rders", 'clients', 'held', 'configs',
   'config/public/DEFAULT_GROUP/orders.yaml', 'settings', 'audit', 'deployments', 'clients?namespace=public',
   ...['consumers', 'changes'].map((tab) => `service/public/DEFAULT_GROUP/o'rders?tab=${tab}`),
-  'config/public/DEFAULT_GROUP/orders.yaml?tab=listeners']) {
+  'service/public/--json/bills', 'config/public/DEFAULT_GROUP/orders.yaml?tab=listeners']) {
   await open(path);
   await commands.filter({ hasText: 'curl' }).waitFor({ state: 'attached' });
   await page.waitForTimeout(300);

@@ -204,17 +204,20 @@ export function Progress() {
 /** A word that a shell takes as it is. */
 const quote = (text) => (/^[\w.:/@=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
-const inGroup = ({ namespace, group }) => [...(namespace ? ['-n', namespace] : []), ...(group ? ['-g', group] : [])];
+/** An option, if it has a value. A value that begins with a hyphen is attached, or it could be taken for an option. */
+const option = (name, value) => (value?.startsWith('-') ? [`${name}=${value}`] : (value && [name, value]) || []);
+
+const inGroup = ({ namespace, group }) => [...option('-n', namespace), ...option('-g', group)];
 const timelineOf = ({ service }) => service && ['changes', `--service=${service.name}`, ...inGroup(service)];
-const ofService = (command, options = () => []) => ({ service, instance, ...rest }) => !service.name.startsWith('-') && [command, service.name,
-  ...(instance ? [address(instance), '--cluster', instance.cluster] : []), ...inGroup(service), ...options(rest)];
+const ofService = (command, options = () => []) => ({ service, instance, ...rest }) => ![service.name, instance?.ip].some((name) => name?.startsWith('-')) && [command, service.name,
+  ...(instance ? [address(instance), ...option('--cluster', instance.cluster)] : []), ...inGroup(service), ...options(rest)];
 const ofConfig = (command) => ({ key, rule }) => !rule && !key.dataId.startsWith('-') && ['config', command, key.dataId, ...inGroup(key)];
 const drainOptions = ({ force, hold, reason }) => [...(force ? ['--force'] : []), ...(hold ? ['--hold'] : []), ...(reason ? [`--reason=${reason}`] : [])];
 
 const selecting = (selector) => {
   const { scope = {}, ...kind } = selector.scoped ?? selector;
   return [...Object.entries(kind).map(([by, value]) => `--${by === 'address' ? 'ip' : by}=${value}`), ...inGroup(scope),
-    ...(scope.cluster ? ['--cluster', scope.cluster] : [])];
+    ...option('--cluster', scope.cluster)];
 };
 
 /** The words of the command for a call. Other calls need `roster call`. */
@@ -259,7 +262,7 @@ export function Commands() {
   const isSignOn = provider !== undefined && !access.ldap;
   const user = isSignOn ? '' : name;
   const bearer = isSignOn ? ' -H "Authorization: Bearer $ROSTER_TOKEN"' : '';
-  const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...(user ? ['--user', user] : [])];
+  const options = ['--server', `${location.protocol}//${hostPort}${root}`, ...option('--user', user)];
   const line = (words) => words.map(quote).join(' ');
   const command = (method, request) => commands[method]?.(request) || ['call', method, JSON.stringify(request)];
   return calls.size > 0 && html`<details class="card"><summary>${t('The same on the command line')}</summary>

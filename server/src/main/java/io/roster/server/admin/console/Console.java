@@ -234,7 +234,7 @@ public final class Console implements Feature {
         exchange.answerWhenDone(access.revoker().logOut(logout), failure -> {
             List<Sentence> warnings = failure == null
                     ? new CredentialWarnings(access, members).ofDurableChange()
-                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), Shell.quoted(logout.user())));
+                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), Shell.argument(logout.user())));
             exchange.json(
                     200,
                     warnings.stream()

@@ -410,10 +410,10 @@ public final class DrainCalls {
     /** The command that ends a drain within a scope, or beyond it if the drain is held and cannot end in part. */
     private static String undrainCommand(Drain drain, Drain.Scope within) {
         Drain.Scope scope = drain.isHeld() ? drain.scope() : within;
-        return "roster undrain --ip " + Shell.quoted(drain.selector().text())
-                + (scope.namespace().isEmpty() ? "" : " -n " + Shell.quoted(scope.namespace()))
-                + (scope.group().isEmpty() ? "" : " -g " + Shell.quoted(scope.group()))
-                + (scope.cluster().isEmpty() ? "" : " --cluster " + Shell.quoted(scope.cluster()));
+        return "roster undrain" + Shell.option("--ip", drain.selector().text())
+                + (scope.namespace().isEmpty() ? "" : Shell.option("-n", scope.namespace()))
+                + (scope.group().isEmpty() ? "" : Shell.option("-g", scope.group()))
+                + (scope.cluster().isEmpty() ? "" : Shell.option("--cluster", scope.cluster()));
     }
 
     /** The log compares strings, so each stored spelling of a host needs a command of its own. */

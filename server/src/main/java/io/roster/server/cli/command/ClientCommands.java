@@ -284,7 +284,9 @@ public final class ClientCommands {
     }
 
     private static CommandLine parse(String name, String[] arguments) {
-        CommandLine parser = parser(name);
+        // Otherwise picocli rejects even an attached value that looks like an option, as in --group=-new.
+        CommandLine parser = parser(name)
+                .setAllowOptionsAsOptionParameters(Stream.of(arguments).anyMatch(each -> each.matches("-[a-z-]+=-.+")));
         try {
             parser.parseArgs(arguments);
         } catch (CommandLine.UnmatchedArgumentException unknown) {

@@ -151,13 +151,24 @@ final class InstanceArgument {
 
     /** An instance of the service as commands name it. */
     String text(InstanceKey key) {
-        return text(service(), Table.address(key), key.getCluster());
+        return text(key, "");
+    }
+
+    /** The same with further options, each after a space. */
+    String text(InstanceKey key, String options) {
+        return text(service(), Table.address(key), key.getCluster(), options);
     }
 
     static String text(ServiceRef service, String address, String cluster) {
-        return ServiceArgument.arguments(service)
-                + ' '
-                + Shell.quoted(address)
-                + (cluster.isEmpty() ? "" : " --cluster " + Shell.quoted(cluster));
+        return text(service, address, cluster, "");
+    }
+
+    /** @param more further options, each after a space */
+    private static String text(ServiceRef service, String address, String cluster, String more) {
+        String scope = Shell.scope(service.getGroup(), service.getNamespace());
+        String options = (cluster.isEmpty() ? "" : Shell.option("--cluster", cluster)) + more;
+        return service.getName().startsWith("-") || address.startsWith("-")
+                ? Shell.arguments(List.of(service.getName(), address), scope + options)
+                : ServiceArgument.arguments(service) + ' ' + Shell.quoted(address) + options;
     }
 }

@@ -87,7 +87,7 @@ final class OverrideCommand extends ServerCommand {
             invocation.warn(
                     Table.printable("the instance stays drained: " + String.join(", ", override.getDrainsList())));
         }
-        String done = "Overridden. To undo it: roster override " + instance.text(key) + " --remove";
+        String done = "Overridden. To undo it: roster override " + instance.text(key, " --remove");
         if (isJson() || Terminal.isPresent()) {
             print(override, done, out);
         } else {

@@ -240,17 +240,18 @@ abstract class SelectingCommand extends ServerCommand {
     }
 
     private static String options(DrainScope scope) {
-        return (scope.getNamespace().equals(ALL) ? "" : " -n " + Shell.quoted(scope.getNamespace()))
-                + (scope.getGroup().isEmpty() ? "" : " -g " + Shell.quoted(scope.getGroup()))
-                + (scope.getCluster().isEmpty() ? "" : " --cluster " + Shell.quoted(scope.getCluster()));
+        return (scope.getNamespace().equals(ALL) ? "" : Shell.option("-n", scope.getNamespace()))
+                + (scope.getGroup().isEmpty() ? "" : Shell.option("-g", scope.getGroup()))
+                + (scope.getCluster().isEmpty() ? "" : Shell.option("--cluster", scope.getCluster()));
     }
 
     private static String option(Enum<?> by, String value) {
-        return switch (by.name()) {
-            case "ADDRESS" -> "--ip " + Shell.quoted(value);
-            case "IP" -> "--ip " + Shell.quoted(needsBrackets(value) ? '[' + value + ']' : value);
-            default -> "--" + by.name().toLowerCase(Locale.ROOT) + ' ' + Shell.quoted(value);
+        String option = switch (by.name()) {
+            case "ADDRESS" -> Shell.option("--ip", value);
+            case "IP" -> Shell.option("--ip", needsBrackets(value) ? '[' + value + ']' : value);
+            default -> Shell.option("--" + by.name().toLowerCase(Locale.ROOT), value);
         };
+        return option.stripLeading();
     }
 
     final void print(DrainEffect effect, PrintWriter out) {

@@ -66,6 +66,6 @@ final class ServiceArgument {
 
     /** A service as the arguments of a command: the group and the namespace only if they are not the default ones. */
     static String arguments(ServiceRef service) {
-        return Shell.quoted(service.getName()) + Shell.scope(service.getGroup(), service.getNamespace());
+        return Shell.arguments(List.of(service.getName()), Shell.scope(service.getGroup(), service.getNamespace()));
     }
 }

@@ -29,7 +29,7 @@ public final class LoginRevoker {
     public static String afterPasswordChange(String user) {
         return "Open streams of " + user + " continue, but get no new secrets until they log in again. Clients that"
                 + " send the old password with each request, such as Eureka clients, are rejected and lose their instances."
-                + " If the old password has leaked, end the streams with: roster user revoke " + Shell.quoted(user);
+                + " If the old password has leaked, end the streams with: roster user revoke " + Shell.argument(user);
     }
 
     /**

@@ -15,7 +15,7 @@ public final class DeliveryText {
 
     /** A configuration as commands name it: the group and the namespace only if they are not the default ones. */
     public static String name(ConfigKey key) {
-        return Shell.quoted(key.getDataId()) + Shell.scope(key.getGroup(), key.getNamespace());
+        return Shell.arguments(List.of(key.getDataId()), Shell.scope(key.getGroup(), key.getNamespace()));
     }
 
     public static String listeners(int count) {
