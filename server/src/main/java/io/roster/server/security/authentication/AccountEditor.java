@@ -219,8 +219,11 @@ public final class AccountEditor {
         });
     }
 
-    /** Removes a role; NOT_FOUND if there is none. */
+    /** Removes a role; NOT_FOUND if there is none, FAILED_PRECONDITION if it is built in. */
     public CompletableFuture<Void> deleteRole(String name) {
+        if (name.equals(UserRole.ADMIN.name())) {
+            return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.ROLE_FIXED.of(name)));
+        }
         return name.length() > MAX_NAME_LENGTH
                 ? CompletableFuture.failedFuture(
                         RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.ROLE.of(Text.shown(name)))))

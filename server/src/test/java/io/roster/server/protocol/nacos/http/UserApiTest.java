@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.server.settings.Setting;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,7 +151,14 @@ class UserApiTest {
         call("POST", "/v1/auth/roles", "username=root&role=ROLE_ADMIN");
         HttpServer.Answer login = http.bare("POST", "/nacos/v1/auth/login?username=root", "password=secret1");
         assertThat(login.json().get("globalAdmin").asBoolean()).isTrue();
-        call("DELETE", "/v1/auth/roles?role=ROLE_ADMIN", "");
+        for (String path : List.of("/v1/auth/roles", "/v3/auth/role")) {
+            HttpServer.Answer deletion = call("DELETE", path + "?role=ROLE_ADMIN", "");
+            assertThat(deletion.status()).isEqualTo(400);
+            assertThat(deletion.body()).contains("role ROLE_ADMIN cannot be changed");
+        }
+        assertThat(http.operate("Operator/DeleteUserRole", "{\"name\":\"ROLE_ADMIN\"}")
+                        .body())
+                .contains("role ROLE_ADMIN cannot be changed");
         assertThat(list(http.login("root", "secret1"), "orders"))
                 .as("the role is built in")
                 .isEqualTo(200);
