@@ -42,6 +42,7 @@ export default {
   NO_REVISION: '尚不存在',
   CONFIG_DELETED: '配置 {0} 不存在（应为：修订号 {1}）',
   NO_SUCH_CONTENT: '配置 {0} 的历史记录中没有修订号 {1} 的内容',
+  NO_SUCH_GRAY: '配置 {0} 没有灰度版本 {1}',
   TOO_LARGE_DECRYPTED: '配置 {0} 解密后将超过 {1} 字节，因为含有加密值的字符串会在转义后下发；请将加密值单独放在一个字符串中',
   NOT_DECRYPTABLE: '配置 {0} 无法解密：{1}',
   COUNT_QUOTA: '{0} 已有 {1} 个配置，配额为 {2} 个；请删除一部分，或调高配额',

@@ -44,6 +44,7 @@ public enum ErrorText implements Template {
     NO_REVISION("that it does not exist yet"),
     CONFIG_DELETED("configuration {0} does not exist (expected: revision {1})"),
     NO_SUCH_CONTENT("the history of configuration {0} has no content at revision {1}"),
+    NO_SUCH_GRAY("configuration {0} has no gray version {1}"),
     TOO_LARGE_DECRYPTED(
             "configuration {0} would have more than {1} bytes after decryption, because a string that contains a sealed value is delivered with escape sequences; put the sealed value into a string of its own"),
     NOT_DECRYPTABLE("configuration {0} cannot be decrypted: {1}"),

@@ -21,6 +21,8 @@ import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
+import io.roster.server.text.Text;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +75,7 @@ public record ConfigReadCalls(
         ResolvedConfig wanted = resolve(request, key, caller);
         ConfigVersion version = wanted.version();
         if (version == null || version.isRemoval()) {
-            throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.CONFIGURATION.of(key)));
+            throw RegistryException.notFound(missing(request, key));
         }
         boolean decrypts = request.getDecrypt() && delivery.decryptsFor(caller, wanted.entry());
         if (decrypts && Objects.requireNonNull(wanted.entry()).isInForce(version.revision())) {
@@ -93,6 +95,17 @@ public record ConfigReadCalls(
                     ? stored.toBuilder().setInheritedFrom(source).build()
                     : stored;
         });
+    }
+
+    private Sentence missing(GetConfigRequest request, ConfigKey key) {
+        if (store.configs().find(key) != null || inherited(key) != null) {
+            if (request.getRevision() != 0) {
+                return ErrorText.NO_SUCH_CONTENT.of(key, request.getRevision());
+            } else if (!request.getGray().isEmpty()) {
+                return ErrorText.NO_SUCH_GRAY.of(key, Text.shortened(request.getGray()));
+            }
+        }
+        return ErrorText.DOES_NOT_EXIST.of(CommonText.CONFIGURATION.of(key));
     }
 
     private ResolvedConfig resolve(GetConfigRequest request, ConfigKey key, Caller caller) {

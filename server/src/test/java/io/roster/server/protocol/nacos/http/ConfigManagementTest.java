@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configurations over the HTTP APIs of Nacos. */
@@ -261,6 +262,48 @@ class ConfigManagementTest {
                     .data();
             assertThat(row.get("content").asText()).isEqualTo(i == 0 ? "2" : "1");
         }
+    }
+
+    @Test
+    void theOldestUpdateOfAShortenedHistoryIsNoInsertion() {
+        for (int i = 0; i < 103; i++) {
+            publish(VERSION_1, "shortened", Integer.toString(i));
+        }
+        for (String path : List.of("/v1/cs/history", "/v2/cs/history/list", "/v3/admin/cs/history/list")) {
+            JsonNode page =
+                    server.get(path + "?pageSize=200&" + name("shortened")).json();
+            assertThat(page.findValuesAsText("opType")).hasSizeLessThan(103).containsOnly("U");
+            List<String> ids = page.findValuesAsText("nid");
+            JsonNode oldest = server.get(
+                            "/v3/admin/cs/history?" + name("shortened") + "&nid=" + ids.get(ids.size() - 1))
+                    .data();
+            assertThat(oldest.get("content").isNull())
+                    .as("the content before it is gone")
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void theFirstBetaAndAPublishAfterADeletionAreInsertions() {
+        publish(VERSION_1, "inserted", "1");
+        server.delete(VERSION_1 + '?' + name("inserted"));
+        publish(VERSION_1, "inserted", "2");
+        publish(VERSION_1, "inserted", "3", "betaIps", "10.0.0.1");
+
+        assertThat(server.get("/v1/cs/history?" + name("inserted")).json().findValuesAsText("opType"))
+                .containsExactly("I", "I", "D", "I");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'\"revision\":999999', has no content at revision 999999", "'\"gray\":\"g\"', has no gray version g"})
+    void aMissingVersionIsNoMissingConfiguration(String version, String message) {
+        publish(VERSION_1, "present", "1");
+
+        HttpServer.Answer missing = server.json(
+                "POST", "/roster.v1.Config/Get", "{\"key\":{\"group\":\"G\",\"dataId\":\"present\"}," + version + '}');
+
+        assertThat(missing.status()).isEqualTo(404);
+        assertThat(missing.body()).contains(message);
     }
 
     @Test

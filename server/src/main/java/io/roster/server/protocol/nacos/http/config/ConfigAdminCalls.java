@@ -324,16 +324,29 @@ final class ConfigAdminCalls {
         if (entry.history().get(position).isRemoval()) {
             return "D";
         }
-        return before(entry, position) == null ? "I" : "U";
+        return isInsertion(entry, position) ? "I" : "U";
     }
 
-    /** The version that was in force before a change, or null. */
+    /** Tools undo an insertion by a deletion, so a change whose predecessor was dropped must not count as one. */
+    private static boolean isInsertion(ConfigEntry entry, int position) {
+        ConfigVersion before = before(entry, position);
+        if (before != null) {
+            return before.isRemoval();
+        }
+        // A gray version counts as new while the history still has the configuration's first version.
+        ConfigVersion version = entry.history().get(position);
+        return version.gray().isEmpty()
+                ? version.revision() == entry.created()
+                : entry.version(entry.created()) != null;
+    }
+
+    /** The previous change of the same stable or gray version, or null if the history has none. */
     private static @Nullable ConfigVersion before(ConfigEntry entry, int position) {
         String gray = entry.history().get(position).gray();
         for (ConfigVersion earlier :
                 entry.history().subList(position + 1, entry.history().size())) {
             if (earlier.gray().equals(gray)) {
-                return earlier.isRemoval() ? null : earlier;
+                return earlier;
             }
         }
         return null;
@@ -341,9 +354,8 @@ final class ConfigAdminCalls {
 
     /** The version whose content a change shows, or null. */
     private static @Nullable ConfigVersion shown(ConfigEntry entry, int position) {
-        ConfigVersion before = before(entry, position);
-        ConfigVersion version = entry.history().get(position);
-        return before == null && !version.isRemoval() ? version : before;
+        ConfigVersion shown = isInsertion(entry, position) ? entry.history().get(position) : before(entry, position);
+        return shown == null || shown.isRemoval() ? null : shown;
     }
 
     /** Version 1 has one route for the list and for one change. */
