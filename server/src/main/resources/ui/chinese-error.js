@@ -79,6 +79,7 @@ export default {
   PERMISSION_MISSING: '{0} 没有 {2} 的 {1} 权限；请联系管理员授权，例如 {1}:{3}',
   PERMISSION_MISSING_EVERYWHERE: '{0} 在任何命名空间都没有 {1} 权限；请联系管理员授权，例如 {1}:NAMESPACE',
   WHOLE_SERVER: '整个服务器',
+  SERVICES_OF: '命名空间 {0} 中服务',
   CONFIGURATIONS_OF: '命名空间 {0} 中配置',
   WRONG_PASSWORD: '用户不存在或密码错误',
   TOKEN_EXPIRED: '令牌已过期，请重新登录',

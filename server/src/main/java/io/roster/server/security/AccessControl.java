@@ -283,6 +283,14 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
+    /** Checks that a caller may read some services of a namespace. An empty list would hide that it may not. */
+    public void authorizeSomeService(Caller caller, String namespace, String action) {
+        if (grants(caller).stream().noneMatch(grant -> grant.coversSomeService(namespace))) {
+            Sentence missing = missing(caller, Role.READ, ErrorText.SERVICES_OF.of(namespace), namespace);
+            throw denied(caller, Role.READ, action, "the services of " + namespace, missing);
+        }
+    }
+
     /** Whether a caller has a role on a configuration; see {@link #authorizeConfig}. */
     public boolean mayConfig(Caller caller, Role role, String namespace, String name) {
         return authenticator.current(caller).mayConfig(role, namespace, name);

@@ -90,6 +90,7 @@ public enum ErrorText implements Template {
     PERMISSION_MISSING_EVERYWHERE(
             "{0} does not have the {1} permission in any namespace; ask an operator for a grant such as {1}:NAMESPACE"),
     WHOLE_SERVER("the whole server"),
+    SERVICES_OF("the services of namespace {0}"),
     CONFIGURATIONS_OF("the configurations of namespace {0}"),
     WRONG_PASSWORD("unknown user or wrong password"),
     TOKEN_EXPIRED("the token has expired; log in again"),

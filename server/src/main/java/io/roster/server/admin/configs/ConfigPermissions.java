@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.configs;
 
+import com.google.common.collect.Streams;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
@@ -92,11 +93,19 @@ public final class ConfigPermissions {
         return key -> may(caller, Role.READ, key);
     }
 
-    /** The configurations of a namespace that exist and that the caller may read, in order. Not for an event loop. */
-    public Stream<ConfigEntry> readable(Caller caller, String namespace) {
+    /**
+     * The configurations of a namespace that exist and that the caller may read, in order. A caller without any grant
+     * for them is rejected, because an empty result would hide that. Not for an event loop.
+     */
+    public Stream<ConfigEntry> readable(Caller caller, String namespace, String action) {
+        authorizeSome(caller, Role.READ, namespace, action);
+        return readable(caller, store.configs().ofNamespace(namespace));
+    }
+
+    /** Those of some configurations that exist and that the caller may read. Not for an event loop. */
+    public Stream<ConfigEntry> readable(Caller caller, Iterable<ConfigEntry> entries) {
         Predicate<ConfigKey> readable = readable(caller);
-        return store.configs().ofNamespace(namespace).stream()
-                .filter(entry -> entry.current() != null && readable.test(entry.key()));
+        return Streams.stream(entries).filter(entry -> entry.current() != null && readable.test(entry.key()));
     }
 
     /** A configuration, or null if there is none. */

@@ -64,7 +64,7 @@ public record ConfigTransferCalls(
         }
         Set<String> names = new LinkedHashSet<>(request.getNamesList());
         List<ConfigEntry> entries = permissions
-                .readable(caller, namespace)
+                .readable(caller, namespace, "Config.Export")
                 .filter(entry ->
                         request.getGroup().isEmpty() || entry.key().group().equals(request.getGroup()))
                 .filter(entry -> entry.key().dataId().startsWith(request.getDataIdPrefix()))

@@ -93,6 +93,11 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
         return scope != Scope.SERVICES && role.includes(wanted) && isIn(inNamespace);
     }
 
+    /** Whether there can be a service in a namespace that this grant permits to read. */
+    public boolean coversSomeService(String inNamespace) {
+        return scope != Scope.CONFIGS && isIn(inNamespace);
+    }
+
     public boolean coversAll(Role wanted) {
         return scope == Scope.ALL && role.includes(wanted) && namespace.equals(EVERY);
     }

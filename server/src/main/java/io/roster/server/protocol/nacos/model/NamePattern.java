@@ -58,13 +58,16 @@ public final class NamePattern {
     }
 
     /**
-     * A pattern as Nacos's search fields use it: without a star, it matches all names that contain it.
+     * A pattern as Nacos's search fields use it: without a star, it matches all names that contain it. Nacos reads it
+     * as a regular expression, so {@code .*} stands for any text too, and such a pattern can match anywhere in a name.
      *
      * @throws io.roster.server.outcome.RegistryException as {@link #of}
      */
     public static NamePattern search(String parameter, String pattern) {
         NamePattern whole = of(parameter, pattern);
-        return whole.hasStar ? whole : new NamePattern(STAR + pattern + STAR);
+        return whole.hasStar && !pattern.contains(".*")
+                ? whole
+                : new NamePattern(STAR + pattern.replace(".*", "*") + STAR);
     }
 
     /** Whether the pattern matches a whole name. */

@@ -37,9 +37,12 @@ class ConfigIdAccessTest {
                 .asText();
         for (String each : List.of(id, "999")) {
             for (String path : List.of("/nacos/v1/cs/configs?export=true&", "/nacos/v3/admin/cs/config/export?")) {
-                HttpServer.Answer archive = outsider("GET", path + "ids=" + each);
+                HttpServer.Answer archive = outsider("GET", path + "tenant=elsewhere&ids=" + each);
                 assertThat(archive.status()).as(path).isEqualTo(200);
                 assertThat(archive.body()).doesNotContain("secret");
+                assertThat(outsider("GET", path + "ids=" + each).status())
+                        .as(path)
+                        .isEqualTo(403);
             }
             for (String path : List.of("/nacos/v1/cs/configs?clone=true&", "/nacos/v3/admin/cs/config/clone?")) {
                 assertThat(http.json(

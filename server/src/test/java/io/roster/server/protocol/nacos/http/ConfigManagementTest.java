@@ -207,6 +207,40 @@ class ConfigManagementTest {
                 .containsExactly("ofOne");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {VERSION_1 + "?export=true&", VERSION_1 + "?exportV2=true&", "/v3/admin/cs/config/export?"})
+    void anExportSelectsDataIdsByPattern(String path) throws Exception {
+        publish(VERSION_1, "order-api", "1&tenant=patterns");
+        publish(VERSION_1, "bill-api", "1&tenant=patterns");
+
+        assertThat(ConfigArchive.read(server.bytes(path + "tenant=patterns&dataId=order*"))
+                        .items())
+                .extracting(ConfigArchive.Item::dataId)
+                .containsExactly("order-api");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {VERSION_1, "/v2/cs/config/searchDetail", "/v3/admin/cs/config/list"})
+    void onlyABlurredSearchHasPatternsForTagsAndNamespaces(String path) {
+        publish(VERSION_1, "paying", "1&tenant=tags-a&config_tags=old,pay-core");
+        publish(VERSION_1, "shipping", "1&tenant=tags-a&config_tags=ship");
+        publish(VERSION_1, "billing", "1&tenant=tags-b");
+        publish(VERSION_1, "other", "1&tenant=no-tags");
+
+        assertThat(found(path + "?search=blur&tenant=tags-a&config_tags=new,pay*"))
+                .containsExactly("paying");
+        assertThat(found(path + "?search=accurate&tenant=tags-a&config_tags=pay*"))
+                .isEmpty();
+        assertThat(found(path + "?search=blur&tenant=tags-*")).containsExactly("paying", "shipping", "billing");
+        assertThat(server.get(path + "?search=accurate&tenant=tags-*").status()).isEqualTo(400);
+    }
+
+    private static List<String> found(String search) {
+        HttpServer.Answer page = server.get(search);
+        assertThat(page.status()).as(page.body()).isEqualTo(200);
+        return page.json().findValuesAsText("dataId");
+    }
+
     @Test
     void anImportNamesWhatItHasLeftOut() throws Exception {
         String path = "/nacos" + VERSION_1 + "?import=true&namespace=packed";

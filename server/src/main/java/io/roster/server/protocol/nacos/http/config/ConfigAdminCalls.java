@@ -23,6 +23,7 @@ import io.roster.server.protocol.nacos.http.call.Page;
 import io.roster.server.protocol.nacos.http.call.Page.PageOf;
 import io.roster.server.protocol.nacos.http.call.RouteGroups;
 import io.roster.server.protocol.nacos.model.NacosJson;
+import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.JsonText;
 import io.roster.server.transport.http.Parameters;
@@ -246,12 +247,11 @@ final class ConfigAdminCalls {
     /** A page of configurations. Only version 1 contains their contents. */
     void list(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        String namespace = reader.namespace(parameters);
         ConfigSearch search = new ConfigSearch(parameters, contentReads);
         Page page = Page.of(parameters, PAGE_SIZE);
         // Not a list: a search that waits for its turn must hold little memory.
-        Supplier<Stream<ConfigEntry>> candidates = () ->
-                permissions.readable(exchange.caller(), namespace).filter(entry -> search.finds(entry, current(entry)));
+        Supplier<Stream<ConfigEntry>> candidates =
+                () -> searched(exchange).filter(entry -> search.finds(entry, current(entry)));
         long largest = search.readsContents() ? lengths(candidates.get()).max().orElse(0) : 0;
         inTurn(
                 exchange,
@@ -264,6 +264,15 @@ final class ConfigAdminCalls {
                                 .get()
                                 .filter(entry -> search.findsInContent(current(entry)))
                                 .toList()));
+    }
+
+    private Stream<ConfigEntry> searched(Exchange exchange) {
+        NamePattern namespaces = ConfigSearch.namespaces(exchange.parameters());
+        return namespaces == null
+                ? permissions.readable(exchange.caller(), reader.namespace(exchange.parameters()), exchange.action())
+                : permissions
+                        .readable(exchange.caller(), store.configs().all())
+                        .filter(entry -> namespaces.matches(entry.key().namespace()));
     }
 
     private void sendPage(Exchange exchange, ConfigSearch search, Page page, List<ConfigEntry> found) {
@@ -371,7 +380,7 @@ final class ConfigAdminCalls {
     void ofNamespace(Exchange exchange) {
         String namespace = reader.namespace(exchange.parameters());
         exchange.data(permissions
-                .readable(exchange.caller(), namespace)
+                .readable(exchange.caller(), namespace, exchange.action())
                 .map(entry -> item(entry, current(entry), null))
                 .toList());
     }

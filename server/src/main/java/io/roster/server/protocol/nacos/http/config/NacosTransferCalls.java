@@ -25,6 +25,7 @@ import io.roster.server.protocol.nacos.http.call.FormReader;
 import io.roster.server.protocol.nacos.http.call.NacosApi;
 import io.roster.server.protocol.nacos.http.call.NacosError;
 import io.roster.server.protocol.nacos.model.JsonReader;
+import io.roster.server.protocol.nacos.model.NamePattern;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ConfigText;
 import io.roster.server.transport.http.Exchange;
@@ -111,6 +112,10 @@ final class NacosTransferCalls {
         List<ConfigEntry> entries = new ArrayList<>();
         if (ids != null) {
             entries.addAll(withIds(exchange, reader.namedNamespace(parameters), ids, Role.READ));
+            if (entries.isEmpty()) {
+                permissions.authorizeSome(
+                        exchange.caller(), Role.READ, reader.namespace(parameters), exchange.action());
+            }
             if (entries.stream().map(entry -> entry.key().in("")).distinct().count() < entries.size()) {
                 throw HttpError.illegal(
                         "ids",
@@ -120,13 +125,12 @@ final class NacosTransferCalls {
         } else {
             String namespace = reader.namespace(parameters);
             String group = FormReader.configGroup(parameters);
-            String dataId = parameters.text("dataId", "");
+            NamePattern dataId = NamePattern.of("dataId", parameters.text("dataId", "*"));
             String app = parameters.text("appName", "");
             permissions
-                    .readable(exchange.caller(), namespace)
+                    .readable(exchange.caller(), namespace, exchange.action())
                     .filter(entry -> group.isEmpty() || group.equals(entry.key().group()))
-                    .filter(entry ->
-                            dataId.isEmpty() || dataId.equals(entry.key().dataId()))
+                    .filter(entry -> dataId.matches(entry.key().dataId()))
                     .filter(entry -> app.isEmpty()
                             || (entry.current() != null
                                     && app.equals(entry.current().attributes().app())))

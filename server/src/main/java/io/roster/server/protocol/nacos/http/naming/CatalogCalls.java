@@ -66,12 +66,19 @@ final class CatalogCalls {
 
     private void names(Exchange exchange, Page page, String field) {
         // Programs ask this, so it has the inherited services, too.
-        List<ServiceName> all = Streams.stream(registry.inheritance()
-                        .names(reader.namespace(exchange.parameters()), reader.group(exchange.parameters()), null))
+        List<ServiceName> all = Streams.stream(
+                        registry.inheritance().names(namespace(exchange), reader.group(exchange.parameters()), null))
                 .filter(access.readable(exchange.caller()))
                 .toList();
         exchange.data(object().put("count", all.size())
                 .putPOJO(field, page.cut(all).stream().map(ServiceName::name).toList()));
+    }
+
+    /** The namespace of a request, in which the caller must be able to read some service. */
+    private String namespace(Exchange exchange) {
+        String namespace = reader.namespace(exchange.parameters());
+        access.authorizeSomeService(exchange.caller(), namespace, exchange.action());
+        return namespace;
     }
 
     /** The services of a namespace that the caller may see, in order. */
@@ -87,16 +94,16 @@ final class CatalogCalls {
 
     /** All service names by namespace. The key {@code META-INF/services} is the one that Nacos uses. */
     void search(Exchange exchange) {
-        String only = reader.namedNamespace(exchange.parameters());
+        boolean isOfAll = reader.namedNamespace(exchange.parameters()) == null;
         Predicate<String> wanted = pattern(exchange.parameters(), "expr");
         Map<String, List<String>> found = new TreeMap<>();
 
-        for (String namespace : only == null ? registry.namespaces(MAX_NAMESPACES) : List.of(only)) {
+        for (String namespace : isOfAll ? registry.namespaces(MAX_NAMESPACES) : List.of(namespace(exchange))) {
             if (!access.maySee(exchange.caller(), namespace)) {
                 continue;
             }
             List<ServiceName> names = readable(exchange, namespace, null)
-                    .filter(service -> wanted.test(service.name()))
+                    .filter(service -> wanted.test(service.name()) || wanted.test(GroupedName.of(service)))
                     .limit(Page.MAX_SIZE)
                     .toList();
             found.put(namespace, Lists.transform(names, GroupedName::of));
@@ -177,7 +184,7 @@ final class CatalogCalls {
 
     private List<ServiceName> find(Exchange exchange, String hideEmpty) {
         Parameters parameters = exchange.parameters();
-        String namespace = reader.namespace(parameters);
+        String namespace = namespace(exchange);
         Predicate<String> name = pattern(parameters, "serviceNameParam");
         Predicate<String> group = pattern(parameters, "groupNameParam");
         boolean isEmptyHidden = parameters.flag(hideEmpty, false);
