@@ -7,11 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { base, open, page, publish, register } from './browser.mjs';
 
 await register("o'rders", '10.0.0.1');
-await fetch(`${base}/roster.v1.Registry/RegisterInstance`, {
-  method: 'POST',
-  headers: { 'Content-Type': 'application/json' },
-  body: JSON.stringify({ service: { group: '--json', name: 'bills' }, instance: { ip: '10.0.0.2', port: 80 } }),
-});
+await register('bills', '10.0.0.2', {}, { groupName: '--json' });
 await publish('orders.yaml', 'limit: 5');
 await fetch(`${base}/roster.v1.Config/StartRollout`, {
   method: 'POST',
