@@ -181,3 +181,22 @@ await shot('rollout');
 await confirm('Publish for all', 'Publish for all');
 await see('Published for all; finished by an operator.');
 assert.equal(await read('orders.yaml'), 'limit: 6');
+
+// One process is an instance of two services.
+await register('shop', '127.0.0.20', { zone: 'c' });
+await register('providers:demo.Shop::', '127.0.0.20');
+const warning = '127.0.0.20:8080 stays in traffic in providers:demo.Shop:: (public/DEFAULT_GROUP). '
+  + 'Before you stop the application, run: roster drain --ip 127.0.0.20:8080 -n public';
+await open('service/public/DEFAULT_GROUP/shop');
+await page.getByLabel('Select 127.0.0.20:8080').check();
+await confirm('Drain', 'Drain');
+await see(warning);
+await see('but the application may still get calls');
+await click('Close');
+await open('deployments');
+await page.getByLabel('Drain by').selectOption('zone');
+await page.getByLabel('Zone', { exact: true }).fill('c');
+await click('Dry run');
+await see(warning);
+await confirm('Drain', 'Drain');
+await see('but the application may still get calls');

@@ -54,6 +54,9 @@ export const chinese = {
   'All namespaces': '所有命名空间',
   'All subscribers have the new list. Let running requests finish, then stop the application.':
     '所有订阅者都已有新列表。请等待正在处理的请求完成，然后停止应用。',
+  'All subscribers have the new list, but the application may still get calls.': '所有订阅者都已有新列表，但应用仍可能收到调用。',
+  '{0} stays in traffic in {1}. Before you stop the application, run: {2}':
+    '{0} 仍在以下服务中接收流量：{1}。停止应用前，请运行：{2}',
   'An arrow leads from a service to one that it subscribes to. Select a service to see all its consumers.':
     '箭头从服务指向它订阅的服务。选择一个服务可查看它的所有消费者。',
   'Encrypted content cannot be compared.': '加密的内容无法比较。',

@@ -4,6 +4,7 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, lostWarning, useCall } from './api.js';
+import { drainedText, trafficWarning } from './drain-result.js';
 import { useDrainTargets } from './drain-targets.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
@@ -42,6 +43,7 @@ export function Effect({ effect }) {
     [t('Problem'), (row) => note(row) && html`<span class="bad">${note(row)}</span>`],
   ]} />${effect.total > rows.length && html`<p class="soft">${t('and {0} more', count(effect.total - rows.length))}</p>`}
   ${effect.similar?.map((name) => html`<p class="bad">${t('{0} is not selected. Its name differs only in case or spaces.', JSON.stringify(name))}</p>`)}
+  ${effect.stillInTraffic?.map((rest) => html`<p class="bad">${trafficWarning(rest)}</p>`)}
   ${lostWarning(effect) && html`<p class="bad">${lostWarning(effect)}</p>`}
   ${effect.migrating && html`<p class="bad">${t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.')}</p>`}`;
 }
@@ -82,7 +84,7 @@ function Preview({ request, name, effect: first, onDrained }) {
     onDrained();
   };
   return html`<${Effect} effect=${result ?? effect} />${result?.complete
-    ? html`<${Success}>${t('All subscribers have the new list. Let running requests finish, then stop the application.')}<//>`
+    ? html`<${Success}>${drainedText(Boolean(result.stillInTraffic))}<//>`
     : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>
       ${' '}<span role="status">${result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.')}</span></p>`}`;
 }

@@ -5,13 +5,14 @@
 import { html } from './preact.js';
 import { call, lostWarning } from './api.js';
 import { change, enable, overrideText, removeOverride } from './claims.js';
+import { drainedText, trafficWarning } from './drain-result.js';
 import { t } from './text.js';
 
 /**
  * @typedef {import('./claims.js').Row} Row
  * @typedef {import('./claims.js').Service} Service
  * @typedef {import('./claims.js').Fields} Fields
- * @typedef {{ isDone: boolean, notes: string[] }} Result
+ * @typedef {{ isDone: boolean, notes: string[], staysInTraffic: boolean }} Result
  * @typedef {object} InstanceAction
  * @property {string} title
  * @property {string} effect
@@ -21,14 +22,15 @@ import { t } from './text.js';
  * @property {(onInput: (event: { target: HTMLInputElement }) => void, sent: Fields) => unknown} [fields]
  *   `sent` fills the form again when a closed dialog returns
  * @property {string} [again] the button after a partial failure
- * @property {string} [success] without it, the dialog closes
+ * @property {(results: Partial<Result>[]) => string} [success] without it, the dialog closes
  */
 
 /** @type {InstanceAction['run']} */
 async function drain(service, row, { hold, reason }, minHealthy) {
   const request = { service, instance: row.instanceKey, minHealthy, hold: Boolean(hold), reason: reason.trim() };
-  const { propagation, ignoringEmptyList, migrating, expiryMs } = await call('Operator/Drain', request);
+  const { propagation, ignoringEmptyList, migrating, expiryMs, stillInTraffic } = await call('Operator/Drain', request);
   const notes = [
+    ...stillInTraffic?.map(trafficWarning) ?? [],
     !propagation.complete && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
     propagation.problem,
     lostWarning(propagation),
@@ -37,7 +39,7 @@ async function drain(service, row, { hold, reason }, minHealthy) {
     migrating
       && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),
   ];
-  return { isDone: Boolean(propagation.complete), notes: notes.filter(Boolean) };
+  return { isDone: Boolean(propagation.complete), notes: notes.filter(Boolean), staysInTraffic: Boolean(stillInTraffic) };
 }
 
 /** @type {InstanceAction[]} */
@@ -53,7 +55,7 @@ export const actions = [
       <label class="inline"><input name="hold" type="checkbox" defaultChecked=${Boolean(hold)} />
         ${t('Hold: keep the drain until you end it. Otherwise it expires after the instance is gone.')}</label>`,
     again: t('Wait again'),
-    success: t('All subscribers have the new list. Let running requests finish, then stop the application.'),
+    success: (results) => drainedText(results.some((each) => each.staysInTraffic)),
   },
   {
     title: t('Disable'),

@@ -113,7 +113,7 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
       : html`<p>${t('Healthy instances afterwards: {0}', count(shown.left))}</p>`)}
     ${stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
     ${phase === 'done'
-      ? html`<${Success}>${action.success}<//>`
+      ? html`<${Success}>${action.success?.(Object.values(results))}<//>`
       : html`<${Form} submit=${submit} button=${(phase === 'incomplete' && action.again) || action.title}>
         ${action.fields?.(onInput, JSON.parse(sent.current))}<//>`}
   <//>`;

@@ -3,6 +3,7 @@
 package io.roster.server.admin.drain;
 
 import com.google.common.collect.Lists;
+import io.roster.proto.v1.AddressInTraffic;
 import io.roster.proto.v1.DrainAllRequest;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainRequest;
@@ -133,6 +134,8 @@ public final class DrainCalls {
                     .setAlreadyDrained(found.drainedBy(selection))
                     .addAllSimilar(found.similar())
                     .setMigrating(isMigrating(found.services()))
+                    .addAllStillInTraffic(
+                            stillInTraffic(caller, selection, found.services()).join())
                     .build();
         });
         methods.waiting(DrainsGrpc.getDrainMethod(), drainLane, this::drain);
@@ -169,8 +172,10 @@ public final class DrainCalls {
                                             .setPropagation(report)
                                             .setExpiryMs(expiryMs(selection, List.of(one)))
                                             .setMigrating(isMigrating(List.of(one)))
-                                            .addAllIgnoringEmptyList(one.ignoringEmptyList(asked))
-                                            .build());
+                                            .addAllIgnoringEmptyList(one.ignoringEmptyList(asked)))
+                            .thenCompose(response -> stillInTraffic(caller, selection, List.of(one))
+                                    .thenApply(found ->
+                                            response.addAllStillInTraffic(found).build()));
                 });
     }
 
@@ -262,6 +267,8 @@ public final class DrainCalls {
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained(found.drainedBy(selection))
                 .setPollingMs(pollingMs(reports.values()))
+                .addAllStillInTraffic(
+                        stillInTraffic(caller, selection, found.services()).join())
                 .setExpiryMs(expiryMs(selection, found.services()))
                 .addAllLostMembers(reports.values().stream()
                         .flatMap(each -> each.getLostMembersList().stream())
@@ -272,6 +279,11 @@ public final class DrainCalls {
                         .allMatch(each ->
                                 each.getBehind() == 0 && each.getProblem().isEmpty()))
                 .build();
+    }
+
+    private CompletableFuture<List<AddressInTraffic>> stillInTraffic(
+            Caller caller, Selection selection, List<Forecast> all) {
+        return new RemainingTraffic(selection, all, access.readable(caller)).find(registry);
     }
 
     /** An instance that a held drain covers already stays out of traffic, too. */

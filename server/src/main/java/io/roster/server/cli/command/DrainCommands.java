@@ -61,7 +61,10 @@ final class DrainCommands {
                                 + "more than half of its healthy instances, or needs --force.")
         private boolean isDryRun;
 
-        @Option(names = "--keep-listed", description = "Set the weight of that instance to 0 instead of disabling it.")
+        @Option(
+                names = "--keep-listed",
+                description =
+                        "Set the weight of that instance to 0 instead of disabling it. Consumers that ignore weights, such as Dubbo, keep calling it.")
         private boolean isKeptListed;
 
         @Option(
@@ -101,6 +104,10 @@ final class DrainCommands {
                                     .setKeepListed(isKeptListed)
                                     .build())
                             .build();
+            if (isKeptListed) {
+                invocation.warn(
+                        "with --keep-listed, consumers that ignore weights, such as Dubbo, keep calling the instance");
+            }
             if (isDryRun) {
                 invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
                 dryRun(server, selector, out);
@@ -176,11 +183,14 @@ final class DrainCommands {
             if (drained.getIgnoringEmptyListCount() > 0) {
                 invocation.warn(Table.printable(IGNORING + String.join(",", drained.getIgnoringEmptyListList())));
             }
+            drained.getStillInTrafficList().forEach(this::warnOfTraffic);
             if (isJson()) {
                 out.println(json(drained, true));
             } else if (drained.getPropagation().getComplete()) {
-                out.println(
-                        "Drained. All subscribers have the new list. Let running requests finish, then stop the application.");
+                out.println("Drained. All subscribers have the new list."
+                        + (isKeptListed || drained.getStillInTrafficCount() > 0
+                                ? ""
+                                : " Let running requests finish, then stop the application."));
                 out.println("To undo it: roster "
                         + (isDrain ? "undrain " + options(selector) : "override " + options(selector) + " --remove"));
             } else {

@@ -5,6 +5,7 @@ package io.roster.server.cli.command;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.roster.proto.v1.AddressInTraffic;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainScope;
 import io.roster.proto.v1.InstanceSelector;
@@ -268,6 +269,7 @@ abstract class SelectingCommand extends ServerCommand {
         if (effect.getMigrating()) {
             invocation.warn(MIGRATING);
         }
+        effect.getStillInTrafficList().forEach(this::warnOfTraffic);
         effect.getSimilarList()
                 .forEach(name -> invocation.warn(
                         Table.printable("not selected: \"" + name + "\", which differs only in case or spaces")));
@@ -284,6 +286,14 @@ abstract class SelectingCommand extends ServerCommand {
                 + (scope.getGroup().isEmpty() ? ", all groups" : ", group " + scope.getGroup())
                 + (scope.getCluster().isEmpty() ? "" : ", cluster " + scope.getCluster())
                 + '.');
+    }
+
+    final void warnOfTraffic(AddressInTraffic rest) {
+        int more = rest.getTotal() - rest.getServicesCount();
+        invocation.warn(Table.printable(rest.getAddress() + " stays in traffic in "
+                + rest.getServicesList().stream().map(ServiceArgument::text).collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "")
+                + ". Before you stop the application, run: " + rest.getCommand()));
     }
 
     private static String callers(ServiceEffect effect) {
