@@ -194,7 +194,8 @@ public final class Fanout implements SnapshotListener {
     Stream<ServiceName> unavailableServices() {
         return feeds.values().stream()
                 .filter(feed -> feed.isUnavailable(registry.snapshot(feed.service())))
-                .map(ServiceFeed::service);
+                .map(ServiceFeed::service)
+                .filter(service -> !registry.isUnregisteredDubboInterface(service));
     }
 
     /** The clock that provides the timestamps of the lists. Any thread. */

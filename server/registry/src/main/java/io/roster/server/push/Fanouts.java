@@ -77,8 +77,9 @@ public final class Fanouts {
     }
 
     /**
-     * The services with a subscriber whose list has no healthy instance that takes calls, sorted. It looks at every
-     * subscribed service, so an event loop must not call it.
+     * The services with a subscriber whose list has no healthy instance that takes calls, sorted, except those
+     * of {@link Registry#isUnregisteredDubboInterface}. It looks at every subscribed service, so an event loop must not
+     * call it.
      */
     public List<ServiceName> unavailableServices() {
         return all.stream()

@@ -19,6 +19,8 @@ import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
 import io.roster.server.loop.EventLoop;
@@ -120,23 +122,38 @@ public final class Callers {
         return EventLoop.concatenate(Stream.concat(Stream.of(service), registry.inheritance().heirs(service).stream())
                         .map(fanouts::subscriptionsTo)
                         .toList())
-                .thenApply(all -> all.stream()
-                        .collect(Collectors.groupingBy(
-                                each -> new Group(
-                                        each.client().application(),
-                                        each.client().info().ownHost(),
-                                        each.service().namespace()),
-                                Collectors.toList()))
-                        .entrySet()
-                        .stream()
-                        .map(each -> caller(each.getValue())
-                                .setApp(each.getKey().app())
-                                .setHost(each.getKey().host())
-                                .setNamespace(each.getKey().namespace())
-                                .build())
-                        .sorted(Comparator.comparing(ServiceCaller::getApp).thenComparing(ServiceCaller::getHost))
-                        .limit(MAX_CALLERS)
-                        .toList());
+                .thenCombine(
+                        dubboProviders(service),
+                        (all, providers) -> all.stream()
+                                .filter(each -> !providers.contains(each.client()))
+                                .collect(Collectors.groupingBy(
+                                        each -> new Group(
+                                                each.client().application(),
+                                                each.client().info().ownHost(),
+                                                each.service().namespace()),
+                                        Collectors.toList()))
+                                .entrySet()
+                                .stream()
+                                .map(each -> caller(each.getValue())
+                                        .setApp(each.getKey().app())
+                                        .setHost(each.getKey().host())
+                                        .setNamespace(each.getKey().namespace())
+                                        .build())
+                                .sorted(Comparator.comparing(ServiceCaller::getApp)
+                                        .thenComparing(ServiceCaller::getHost))
+                                .limit(MAX_CALLERS)
+                                .toList());
+    }
+
+    /** A Dubbo provider subscribes to its own interfaces, but does not call them. */
+    private CompletableFuture<Set<Client>> dubboProviders(ServiceName service) {
+        return service.isDubboInterface()
+                ? registry.claims(service)
+                        .thenApply(all -> all.stream()
+                                .map(ClaimView::registration)
+                                .map(Registration::client)
+                                .collect(Collectors.toSet()))
+                : CompletableFuture.completedFuture(Set.of());
     }
 
     private static ServiceCaller.Builder caller(List<SubscriptionView> subscriptions) {
@@ -219,7 +236,10 @@ public final class Callers {
                         if (among.isEmpty() || among.contains(service.name())) {
                             found.accept(new Found(service.name(), false));
                         }
-                    } else if (!service.exists() && service.isSubscribed() && !service.hadInstances()) {
+                    } else if (!service.exists()
+                            && service.isSubscribed()
+                            && !service.hadInstances()
+                            && !registry.isUnregisteredDubboInterface(service.name())) {
                         found.accept(new Found(service.name(), true));
                     }
                 })

@@ -87,10 +87,14 @@ public final class LocalEdges {
                 .forEach((subscriber, subscriptions) -> {
                     Match match = services.of(subscriber.client(), subscriber.namespace());
                     for (SubscriptionView each : subscriptions) {
+                        if (isOwnDubboInterface(each.service(), match)) {
+                            continue;
+                        }
                         if (names.contains(each.service())) {
                             addSubscriber(subscriber, match);
                         } else if (match.services().contains(source)
-                                && !each.service().equals(source)) {
+                                && !each.service().equals(source)
+                                && !registry.isUnregisteredDubboInterface(each.service())) {
                             addDependency(each.service(), match.evidence());
                         }
                     }
@@ -115,6 +119,13 @@ public final class LocalEdges {
                         ? hosts.contains(Host.of(client.info().ownHost()))
                         : registrants.contains(client))
                 .collect(Collectors.toSet());
+    }
+
+    /** A Dubbo provider subscribes to its own interfaces, but does not call them. */
+    private static boolean isOwnDubboInterface(ServiceName service, Match subscriber) {
+        return service.isDubboInterface()
+                && subscriber.evidence() == Evidence.CONNECTION
+                && subscriber.services().contains(service);
     }
 
     private void addSubscriber(Subscriber subscriber, Match match) {

@@ -67,6 +67,30 @@ class DependenciesTest extends Sites {
     }
 
     @Test
+    void dubboDependsNeitherOnItsOwnInterfacesNorOnThoseThatNeverHadAnInstance() throws Exception {
+        Site site = site("server");
+        sdk(site, "stock")
+                .registers("providers:A::", 1, "a")
+                .registers("providers:B::", 1, "a")
+                .subscribes("providers:A::")
+                .subscribes("providers:B::");
+        sdk(site, "shop")
+                .registers("shop", 2, "a")
+                .subscribes("shop")
+                .subscribes("providers:Never::")
+                .subscribes("providers:A::");
+
+        awaitEdges(site, "providers:A::", "from shop");
+        awaitEdges(site, "providers:B::");
+        awaitEdges(site, "shop", "to providers:A::");
+        assertThat(site.roster("callers", "providers:A::")).contains("shop").doesNotContain("stock");
+        assertThat(site.roster("drain", "--app", "stock", "--force", "--json"))
+                .contains("\"callers\":[\"shop\"]")
+                .doesNotContain("stock");
+        assertThat(site.roster("callers", "shop")).contains("shop");
+    }
+
+    @Test
     void anAddressCountsOnlyIfItPointsToOneApplication() throws Exception {
         Site site = site("server");
         register(site, "single", "127.1.0.1", 1, "");

@@ -80,6 +80,36 @@ class ProblemsTest extends Sites {
     }
 
     @Test
+    void aDubboInterfaceIsAProblemOnlyIfItHasHadAnInstanceEvenBeforeARestart() throws IOException {
+        String name = "providers:demo.Greeter::";
+        String problem = name + " (namespace test) has subscribers, but no healthy instance";
+        String series = "service_name=\"" + name + "\",service_namespace=\"test\"}";
+        try (Site site = new Site(folder.resolve("one"), Map.of(Setting.WARM_START, true))) {
+            site.inherit("test", "public");
+            site.watch("test/" + name);
+            site.watch("old-application");
+            eventually(() -> assertThat(metrics(site)).contains("roster_subscriptions 2.0"));
+            assertThat(site.roster("status")).contains("old-application").doesNotContain(name);
+            assertThat(metrics(site))
+                    .contains("roster_unavailable_services 1.0")
+                    .doesNotContain(name);
+            assertThatThrownBy(() -> site.roster("unused", "-A"))
+                    .hasMessageContaining("old-application")
+                    .hasMessageNotContaining(name);
+            site.register("old-application", Site.persistent(1));
+            awaitNoProblem(site);
+
+            site.register(name, 1);
+            site.deregister(name, 1, true);
+            awaitProblem(site, problem, series);
+        }
+
+        Site restarted = site("one", Map.of(Setting.WARM_START, true));
+        restarted.watch("test/" + name);
+        awaitProblem(restarted, problem, series);
+    }
+
+    @Test
     void persistentInstancesAreNoClients() throws IOException {
         Site site = site("one");
         site.register("db", Site.persistent(1));

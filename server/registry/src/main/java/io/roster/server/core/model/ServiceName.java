@@ -28,6 +28,11 @@ public record ServiceName(String namespace, String group, String name) implement
         return new ServiceName(otherNamespace, group, name);
     }
 
+    /** Whether this is a name under which Dubbo registers an interface, such as {@code providers:demo.Greeter::}. */
+    public boolean isDubboInterface() {
+        return name.startsWith("providers:");
+    }
+
     @Override
     public int compareTo(ServiceName other) {
         int order = namespace.compareTo(other.namespace);

@@ -13,9 +13,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last changes of each service of a shard, for operators. Their memory is limited: services that have not changed for a
  * long time are forgotten first. This runs with every registration, so it does little and reads nothing that is seldom in
- * the cache of the CPU. Confined to the shard's loop.
+ * the cache of the CPU. Confined to the shard's loop, except for {@link #has}.
  */
 final class RecentChanges {
 
@@ -48,7 +48,7 @@ final class RecentChanges {
     private final long maxBytes;
 
     /** Includes services that have ended. */
-    private final Map<ServiceName, Changes> services = new HashMap<>();
+    private final Map<ServiceName, Changes> services = new ConcurrentHashMap<>();
 
     /**
      * All services. The first is forgotten next, unless it has changed since it came into the queue: then it becomes the
@@ -327,6 +327,11 @@ final class RecentChanges {
         knownSinceMs = Math.max(knownSinceMs, lastMs);
         forgottenMs = Math.max(forgottenMs, lastMs);
         changes.forget();
+    }
+
+    /** Whether changes of a service are known. Any thread. */
+    boolean has(ServiceName service) {
+        return services.containsKey(service);
     }
 
     ServiceHistory of(ServiceName service) {

@@ -275,6 +275,18 @@ public final class Registry {
     }
 
     /**
+     * Whether a service is a Dubbo interface of which this server remembers no instance, not even an inherited one.
+     * Dubbo's consumers subscribe to each interface although its providers may register only their application, so such
+     * a subscription is neither a problem nor a dependency.
+     */
+    public boolean isUnregisteredDubboInterface(ServiceName service) {
+        return service.isDubboInterface()
+                && inheritance.lineage().withAncestors(service.namespace()).stream()
+                        .map(service::in)
+                        .noneMatch(each -> shardOf(each).remembers(each));
+    }
+
+    /**
      * Calls a listener with the service's list now and with every later one. The service need not exist.
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if the server holds too many services

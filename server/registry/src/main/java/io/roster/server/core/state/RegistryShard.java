@@ -288,6 +288,14 @@ public final class RegistryShard {
         return batch.history();
     }
 
+    /** Whether a service exists or has existed, as far as the server remembers. Any thread. */
+    boolean remembers(ServiceName name) {
+        ServiceState service = services().find(name);
+        return services().names().contains(name)
+                || (service != null && service.history != null)
+                || batch.history().has(name);
+    }
+
     /** The overrides of all services of this shard. */
     List<OverrideView> overrides() {
         assert loop.inLoop();

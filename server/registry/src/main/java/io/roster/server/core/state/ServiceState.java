@@ -86,8 +86,8 @@ public final class ServiceState {
     /** The row in the table of services with leases, or -1. Only {@link LeasedServices} uses it. */
     int leasesRow = -1;
 
-    /** The recent changes; null before the first one. Only {@link RecentChanges} uses it. */
-    RecentChanges.@Nullable Changes history;
+    /** The recent changes; null before the first one. Only {@link RecentChanges} sets it; any thread may test it. */
+    volatile RecentChanges.@Nullable Changes history;
 
     /**
      * @param published the list that readers see until the first change
