@@ -51,7 +51,6 @@ public final class DubboProgram {
             ReferenceConfig<Greeter> reference = new ReferenceConfig<>();
             reference.setInterface(Greeter.class);
             reference.setCheck(false);
-            reference.setProvidedBy("provider");
             program.reference(reference).start();
             System.out.println("STARTED");
             call(reference.get());
