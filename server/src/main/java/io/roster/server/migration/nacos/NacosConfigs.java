@@ -63,7 +63,7 @@ final class NacosConfigs implements ConfigReader {
     private static final long LISTED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final String PUBLIC = ServiceName.DEFAULT_NAMESPACE;
-    private static final int MAX_HOMES = 200_000;
+    private static final int MAX_ROWS = 200_000;
 
     private final NacosHttp http;
     private final NacosLink.Pool links;
@@ -77,7 +77,11 @@ final class NacosConfigs implements ConfigReader {
 
     /** The tenants in which a configuration is created, if it was last seen or listened to in the tenant {@code public}. */
     private final Cache<ConfigKey, List<Row>> homes =
-            CacheBuilder.newBuilder().maximumSize(MAX_HOMES).build();
+            CacheBuilder.newBuilder().maximumSize(MAX_ROWS).build();
+
+    /** Saves reading the history of a configuration that has not changed. */
+    private final Cache<Row, Times> times =
+            CacheBuilder.newBuilder().maximumSize(MAX_ROWS).build();
 
     /** By tenant. */
     private final Map<String, Listed> listed = new ConcurrentHashMap<>();
@@ -87,6 +91,13 @@ final class NacosConfigs implements ConfigReader {
     private volatile @Nullable Boolean readsGray;
 
     private record Listed(Set<ConfigKey> keys, long atNanos) {}
+
+    /**
+     * When a configuration was last changed, by gray name.
+     *
+     * @param versionsHash identifies the versions for which the history was read
+     */
+    private record Times(int versionsHash, Map<String, Long> atMs) {}
 
     /** A configuration in one tenant. */
     private record Row(ConfigKey key, String tenant) {}
@@ -245,6 +256,33 @@ final class NacosConfigs implements ConfigReader {
                     beta.has("betaIps") ? text(beta, "betaIps") : text(NacosHttp.parse(text(beta, "grayRule")), "expr");
             versions.put(GrayRule.BETA, version(beta, GrayRule.addresses(addresses)));
         }
+        return versions.isEmpty() ? versions : withTimesOfHistory(row, versions);
+    }
+
+    /**
+     * Since 2.4, the database sets the time of a configuration, so it is hours off unless the JDBC URL names the database's
+     * time zone. Nacos itself sets the times in the history. The former only remains for a version whose history has expired.
+     */
+    private Map<String, Version> withTimesOfHistory(Row row, Map<String, Version> versions) throws IOException {
+        Times known = times.getIfPresent(row);
+        if (known == null || known.versionsHash() != versions.hashCode()) {
+            Map<String, Long> newest = new HashMap<>();
+            for (JsonNode each : latestChanges(row)) {
+                newest.putIfAbsent(
+                        isGray(each) ? text(each, "grayName") : "", change(each).atMs());
+            }
+            known = new Times(versions.hashCode(), Map.copyOf(newest));
+            times.put(row, known);
+        }
+        Map<String, Long> atMs = known.atMs();
+        versions.replaceAll((gray, version) -> {
+            ConfigChange own = version.change();
+            return new Version(
+                    version.content(),
+                    version.attributes(),
+                    version.rule(),
+                    new ConfigChange(own.author(), own.address(), "", atMs.getOrDefault(gray, own.atMs())));
+        });
         return versions;
     }
 
@@ -460,10 +498,18 @@ final class NacosConfigs implements ConfigReader {
 
     /** The newest first. */
     private List<JsonNode> mainChanges(Row row) throws IOException {
+        return latestChanges(row).stream().filter(each -> !isGray(each)).toList();
+    }
+
+    /** The newest first, with those of gray versions. */
+    private List<JsonNode> latestChanges(Row row) throws IOException {
         return Streams.stream(NacosHttp.list(changes(row, MAX_VERSIONS).path("pageItems"), "a history"))
-                .filter(each -> !text(each, "publishType").equals("gray"))
                 .limit(MAX_VERSIONS)
                 .toList();
+    }
+
+    private static boolean isGray(JsonNode change) {
+        return text(change, "publishType").equals("gray");
     }
 
     private String content(Row row, JsonNode change) throws IOException {

@@ -61,6 +61,9 @@ public final class ConfigSync extends SyncItem {
     /** The last versions that both sides had, by gray name. */
     private final Map<String, Published> published = new HashMap<>(2);
 
+    /** The digests of the source's versions at the first comparison, by gray name; null before it. */
+    private @Nullable Map<String, Long> theirsAtFirst;
+
     private volatile long publishedAtMs;
 
     /** @param atMs by the source's clock */
@@ -114,6 +117,9 @@ public final class ConfigSync extends SyncItem {
         ConfigEntry entry = view.data().config();
         Map<String, Version> ours = localConfigs.versions(entry);
         Map<String, Version> theirs = configs.read(key);
+        if (theirsAtFirst == null) {
+            theirsAtFirst = Map.copyOf(Maps.transformValues(theirs, ConfigSync::digest));
+        }
         Set<String> present = Sets.union(ours.keySet(), theirs.keySet());
         Set<String> all = new TreeSet<>(Sets.union(present, known));
         all.addAll(view.changes().keySet());
@@ -153,7 +159,7 @@ public final class ConfigSync extends SyncItem {
                 writeHere(configs, entry, gray, value);
             };
             differences.addAll(new ValueMerge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
-                    .winningConflictIf(isOursNewer(here, there))
+                    .winningConflictIf(winsConflict(here, there, existedAtStart(gray, there, change)))
                     .guarding(ChangeSubjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
                     .run(toHere, value -> {
@@ -227,12 +233,19 @@ public final class ConfigSync extends SyncItem {
         return "configuration " + key + ' ' + gray;
     }
 
-    /** The operator's choice counts for what was there before the migration; after that, the later change. */
-    private boolean isOursNewer(@Nullable Version here, @Nullable Version there) {
+    /** Whether neither side has changed its version since the start. No clock decides that. */
+    private boolean existedAtStart(String gray, @Nullable Version there, @Nullable PendingChange change) {
+        return change != null
+                && ValueMerge.isInitial(change)
+                && change.getReplacedCount() == 0
+                && Objects.requireNonNull(theirsAtFirst).getOrDefault(gray, SyncedDigests.ABSENT) == digest(there);
+    }
+
+    /** The operator's choice settles the conflicts that existed at the start; in any other, the later change wins. */
+    private boolean winsConflict(@Nullable Version here, @Nullable Version there, boolean existedAtStart) {
         long hereMs = here == null ? 0 : here.change().atMs();
         long thereMs = there == null ? 0 : there.change().atMs();
-        boolean isOld = Math.max(hereMs, thereMs) < synchronizer.plan().getSinceMs();
-        return switch (isOld ? synchronizer.plan().getOptions().getConflicts() : Conflicts.CONFLICTS_NEWEST) {
+        return switch (existedAtStart ? synchronizer.plan().getOptions().getConflicts() : Conflicts.CONFLICTS_NEWEST) {
             case CONFLICTS_OURS -> true;
             case CONFLICTS_THEIRS -> false;
             case CONFLICTS_NEWEST, CONFLICTS_UNSPECIFIED, UNRECOGNIZED -> hereMs > thereMs;
