@@ -32,6 +32,8 @@ await confirm('Keep value', 'Keep value');
 await see('without a difference');
 await see('1 / 2');
 await see('Next: redeploy each application');
+await see('Services with instances in the source registry');
+await see('billing');
 await see('its protocol or library does not support redirects');
 assert.equal(await read('orders.yaml'), 'limit: 9');
 await checkAccessibility('a mirror');

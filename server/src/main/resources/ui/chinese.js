@@ -578,6 +578,8 @@ export const chinese = {
   'Next: {0}': '下一步：{0}',
   'Before you finish: {0}.': '完成之前请注意：{0}。',
   'Remaining clients in the source registry': '仍在源注册中心的客户端',
+  'Services with instances in the source registry': '仍有实例在源注册中心的服务',
+  'Instances in the source registry': '源注册中心的实例',
   'Remaining clients here': '仍在此处的客户端',
   'Cannot be redirected because': '无法重定向的原因',
   'Last cut-over:': '上次切换：',

@@ -9,7 +9,7 @@ import { namespace as selectedNamespace } from './route.js';
 import { count, duration, fromServer, number, t } from './text.js';
 
 /** The lengths at which the server cuts its lists. */
-const LIMITS = { findings: 1000, differences: 100, clients: 100 };
+const LIMITS = { findings: 1000, differences: 100, clients: 100, services: 1000 };
 
 const kinds = () => ({ KIND_PROBLEM: t('problem'), KIND_CONFLICT: t('conflict'), KIND_DIFFERENCE: t('difference'), KIND_NOTE: t('note') });
 
@@ -128,8 +128,23 @@ function Clients({ status, act }) {
       <${Finish} status=${status} act=${act} /></p></section>`;
 }
 
+const isRollback = ({ sending }) => sending?.back && !sending.partial;
+
+function RemainingServices({ services }) {
+  const caption = t('Services with instances in the source registry');
+  return html`<section class="card"><h2>${caption}</h2>
+    <${Table} caption=${caption} rows=${services.map((each, key) => ({ ...each, key }))}
+      truncated=${services.length >= LIMITS.services} empty="" columns=${[
+      [t('Service'), (row) => row.service.name],
+      [t('Group'), (row) => row.service.group],
+      [t('Namespace'), (row) => row.service.namespace],
+      [t('Instances in the source registry'), (row) => count(row.instancesThere), 'number'],
+      [t('Instances here'), (row) => count(row.instancesHere), 'number'],
+    ]} /></section>`;
+}
+
 function Remaining({ status }) {
-  const caption = status.sending?.back ? t('Remaining clients here') : t('Remaining clients in the source registry');
+  const caption = isRollback(status) ? t('Remaining clients here') : t('Remaining clients in the source registry');
   return html`<section class="card"><h2>${caption}</h2>
     <${Table} caption=${caption} rows=${status.remainingClients.map((each, key) => ({ ...each, key }))}
       truncated=${status.remainingClients.length >= LIMITS.clients} empty="" columns=${[
@@ -164,6 +179,7 @@ function Running({ status, act }) {
     <${status.readOnly ? ReadOnly : Clients} status=${status} act=${act} />
     <${Findings} caption=${t('Differences')} findings=${[...status.differences ?? [], ...status.notes ?? []]}
       truncated=${status.differences?.length >= LIMITS.differences} empty=${t('There are none.')} />
+    ${!status.readOnly && !isRollback(status) && status.remainingServices?.length > 0 && html`<${RemainingServices} services=${status.remainingServices} />`}
     ${!status.readOnly && status.remainingClients?.length > 0 && html`<${Remaining} status=${status} />`}`;
 }
 

@@ -40,6 +40,8 @@ public enum MigrationText implements Template {
     SELECTOR_IGNORED("Roster stores its selector, but gives each client all instances"),
     COPY_UNCHECKED("Roster does not check its health, because its address is not in --checked-networks"),
     MIXED_KINDS("its instances are persistent in one registry and ephemeral in the other; Nacos allows only one kind"),
+    LISTED_AS_EPHEMERAL("a server of Nacos lists its persistent instances as ephemeral, which can happen after a"
+            + " restart. Roster copies them as persistent"),
     GRAY_UNSUPPORTED("the source does not support gray version {0}"),
     CANNOT_BE_SENT("{0} of them cannot be redirected; to cut them over, change their DNS name or address server"),
     AI_REGISTRY("the AI registry (MCP, A2A)"),
@@ -58,6 +60,12 @@ public enum MigrationText implements Template {
     SOURCE_TOKENS_REJECTED("Roster rejects the tokens of the source, so clients must log in again. To avoid"
             + " that, start Roster with the source's key in --token-key, and --nacos-tokens=true"),
     PERMISSION_NOT_COPIED("this permission is not copied to Roster: {0}"),
+    WRITER_MAY_READ("the source lets it only write, but in Roster this grant also allows reading: {0}"),
+    USER_ONLY_HERE("it can log in to Roster, but the source does not have it. If it was deleted there, delete it with"
+            + " roster user delete"),
+    MORE_GRANTS_HERE("it has grants in Roster that the source does not give it: {0}"),
+    ANONYMOUS_ONLY_HERE("the source requires a login, but the entry anonymous in Roster's users file admits clients"
+            + " without one"),
     USERS_UNREADABLE("users cannot be read"),
     NOT_COMPARED("it has not been compared yet"),
     CHANGE_UNCONFIRMED("{0}: its change in the source is not confirmed yet"),
@@ -88,6 +96,8 @@ public enum MigrationText implements Template {
     COPY_ON_ITS_WAY("its replica in Roster has a health check, or is still being synchronized"),
     MISSING_ON_SERVERS("{0} is missing on these servers of the source: {1}"),
     SERVERS_DISAGREE("the servers of the source disagree on the health, weight or metadata of {0}"),
+    SERVERS_DISAGREE_ON_KIND("the servers of the source disagree on whether {0} is persistent. Use an administrator's"
+            + " account, with which Roster can verify that, or restart the servers that list it as ephemeral"),
     SERVER_NOT_COMPARED("{0} is not compared, so its consumers may get other instances: {1}"),
     SERVERS_NOT_LISTED("they cannot be listed, so only those in the address are compared: {0}"),
     NEEDS_V1_ROUTES("a Nacos cluster needs its v1 API to give replicas to all its servers. Set "

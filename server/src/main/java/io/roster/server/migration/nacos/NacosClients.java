@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMultimap;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Streams;
 import com.google.common.collect.TreeMultimap;
@@ -333,14 +334,19 @@ final class NacosClients implements ClientReader {
         Map<String, List<Grant>> grants = new TreeMap<>();
         Multimap<String, String> roles = TreeMultimap.create();
         Multimap<String, String> leftOut = TreeMultimap.create();
+        Multimap<String, Grant> writeOnly = LinkedHashMultimap.create();
         for (JsonNode each : accounts("role")) {
             roles.put(text(each, "username"), text(each, "role"));
             grants.putIfAbsent(text(each, "role"), new ArrayList<>());
         }
         for (JsonNode each : accounts("permission")) {
             try {
-                grants.computeIfAbsent(text(each, "role"), role -> new ArrayList<>())
-                        .add(new PermissionText(text(each, "resource"), text(each, "action")).grant());
+                List<Grant> ofRole = grants.computeIfAbsent(text(each, "role"), role -> new ArrayList<>());
+                Grant grant = new PermissionText(text(each, "resource"), text(each, "action")).grant();
+                ofRole.add(grant);
+                if (text(each, "action").equals("w")) {
+                    writeOnly.put(text(each, "role"), grant);
+                }
             } catch (RegistryException unknown) {
                 leftOut.put(text(each, "role"), unknown.text());
             }
@@ -359,7 +365,8 @@ final class NacosClients implements ClientReader {
                 grants.entrySet().stream()
                         .map(role -> new UserRole(role.getKey(), role.getValue(), 0))
                         .toList(),
-                leftOut);
+                leftOut,
+                writeOnly);
     }
 
     @Override
@@ -399,6 +406,10 @@ final class NacosClients implements ClientReader {
         }
         if (http.api() == 2 && !listsRegistrations()) {
             notes.add("it does not say which client has registered an instance, so they are matched by IP address");
+        }
+        if (!source.kinds.problem().isEmpty()) {
+            notes.add("after a restart it can list persistent instances as ephemeral, so check their number above."
+                    + " Roster cannot verify it: " + source.kinds.problem());
         }
         if (!namespaces.problem().isEmpty()) {
             notes.add(namespaces.problem());

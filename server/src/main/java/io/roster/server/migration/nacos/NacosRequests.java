@@ -53,9 +53,16 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
     private static final int SHOWN_PAUSES = 4;
 
     final NacosHttp http;
+    final InstanceKinds kinds;
 
     NacosRequests(NacosHttp http) {
         this.http = http;
+        this.kinds = new InstanceKinds(http);
+    }
+
+    @Override
+    public boolean mislabelsInstances(ServiceName service) {
+        return kinds.isMislabeled(service);
     }
 
     @Override
@@ -137,6 +144,7 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                 NacosHttp.json(instance.metadata()));
     }
 
+    /** Its kind may be wrong; see {@link InstanceKinds}. */
     static Instance instance(JsonNode host) {
         String cluster = text(host, "clusterName");
         double weight = host.path("weight").asDouble(1);
@@ -196,7 +204,7 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                         selector,
                         clusters,
                         0),
-                instances);
+                kinds.corrected(service, instances));
     }
 
     @FunctionalInterface

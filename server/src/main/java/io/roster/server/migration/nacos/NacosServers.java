@@ -33,6 +33,7 @@ final class NacosServers implements ServerReader {
     private static final int MAX_SERVERS = 100;
 
     private final NacosHttp http;
+    private final InstanceKinds kinds;
     private final List<HostAndPort> given;
 
     /** Null until they are first needed. */
@@ -48,8 +49,9 @@ final class NacosServers implements ServerReader {
     }
 
     /** @param given the addresses that the operator has named */
-    NacosServers(NacosHttp http, List<HostAndPort> given) {
+    NacosServers(NacosHttp http, InstanceKinds kinds, List<HostAndPort> given) {
         this.http = http;
+        this.kinds = kinds;
         this.given = given;
     }
 
@@ -120,8 +122,8 @@ final class NacosServers implements ServerReader {
     private List<Instance> list(String server, ServiceName service) throws IOException {
         String path = http.of("/v1/ns/instance/list", "/v3/client/ns/instance/list");
         JsonNode response = http.at(server).change("GET", path, NacosRequests.parameters(http, service));
-        return Streams.stream(NacosHttp.list(response.isArray() ? response : response.path("hosts"), path))
-                .map(NacosRequests::instance)
-                .toList();
+        JsonNode hosts = NacosHttp.list(response.isArray() ? response : response.path("hosts"), path);
+        return kinds.corrected(
+                service, Streams.stream(hosts).map(NacosRequests::instance).toList());
     }
 }

@@ -90,7 +90,7 @@ public final class NacosSource extends NacosRequests {
         this.configs = new NacosConfigs(http, this::link, listener);
         this.finder = new NacosNamespaces(http, namespaces);
         this.clients = new NacosClients(this, configs, finder, workers);
-        this.servers = isStandalone ? ServerReader.SINGLE : new NacosServers(http, address.servers());
+        this.servers = isStandalone ? ServerReader.SINGLE : new NacosServers(http, kinds, address.servers());
     }
 
     public static Source open(SourceAddress address, SourceLoad load, Listener listener, Workers workers)
@@ -241,6 +241,18 @@ public final class NacosSource extends NacosRequests {
 
     @Override
     public Listing follow(ServiceName service) throws IOException {
+        Listing received = received(service);
+        // The thread that receives a push must not wait for requests.
+        List<Instance> instances = kinds.corrected(service, received.instances());
+        if (instances.equals(received.instances())) {
+            return received;
+        }
+        Listing corrected = new Listing(instances, received.isProtected());
+        lists.replace(service, received, corrected);
+        return corrected;
+    }
+
+    private Listing received(ServiceName service) throws IOException {
         if (followed.add(service)) {
             lists.remove(service);
         }

@@ -74,6 +74,11 @@ public final class CutOver {
         this.lane = workers.open(RUNS);
     }
 
+    /** Whether the latest cut-over has turned the whole migration around. */
+    static boolean isRollback(ClientSending latest) {
+        return latest.getBack() && !latest.getPartial();
+    }
+
     /** Begins or stops to send clients. The request has the whole name of a service, or none. */
     public MoveStatus send(SendClientsRequest request) {
         if (request.getBatch() < 0 || request.getBatch() > MAX_BATCH) {
@@ -98,8 +103,12 @@ public final class CutOver {
             if (reader.isSending(plan)) {
                 throw RegistryException.precondition(MigrationText.SENDING_ALREADY.of());
             }
+            boolean isPartial = request.getBack() && request.hasService() && !isRollback(plan.getSending());
             plan.setSendingId(ThreadLocalRandom.current().nextLong())
-                    .setSending(ClientSending.newBuilder().setRunning(true).setBack(request.getBack()));
+                    .setSending(ClientSending.newBuilder()
+                            .setRunning(true)
+                            .setBack(request.getBack())
+                            .setPartial(isPartial));
             removeEndedBridges(plan);
         });
         CutOverRun sender = new CutOverRun(
@@ -112,7 +121,7 @@ public final class CutOver {
                 request.toBuilder()
                         .setBatch(request.getBatch() == 0 ? DEFAULT_BATCH : request.getBatch())
                         .build(),
-                started.getSendingId());
+                started);
         lane.execute(SyncItem.logged(() -> sender.run(ownServers)));
         return reader.read();
     }

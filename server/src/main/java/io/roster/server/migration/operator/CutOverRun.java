@@ -89,7 +89,7 @@ final class CutOverRun {
             SharedPlan shared,
             Source source,
             SendClientsRequest request,
-            long id) {
+            MovePlan started) {
         this.selected = selected;
         this.reportedMs = registry.nowMs();
         this.registry = registry;
@@ -99,8 +99,8 @@ final class CutOverRun {
         this.shared = shared;
         this.source = source;
         this.request = request;
-        this.id = id;
-        this.progress = ClientSending.newBuilder().setRunning(true).setBack(request.getBack());
+        this.id = started.getSendingId();
+        this.progress = started.getSending().toBuilder();
     }
 
     /** @param ownServers the addresses at which clients reach this side */

@@ -176,7 +176,7 @@ public final class MigrationOperations {
                                     : ""));
                 }
             }
-            List<MoveFinding> notes = SourceChecker.lostPermissions(plan.getCheck());
+            List<MoveFinding> notes = SourceChecker.lastingNotes(plan.getCheck());
             plan.setState(State.STATE_RUNNING)
                     .setReadOnly(isReadOnly)
                     .setSinceMs(nowMs())

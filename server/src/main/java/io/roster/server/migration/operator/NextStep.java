@@ -81,7 +81,7 @@ final class NextStep {
             return shared.hadAllData() ? MigrationText.NEXT_AWAIT_INSTANCES : MigrationText.NEXT_RESTORE_SOURCE;
         } else if (status.getSending().getRunning() || !status.getProblem().isEmpty()) {
             return MigrationText.NEXT_WAIT;
-        } else if (status.getSending().getBack() && status.getClientsHere() > 0) {
+        } else if (CutOver.isRollback(status.getSending()) && status.getClientsHere() > 0) {
             return MigrationText.NEXT_COMPLETE_ROLLBACK;
         } else if (!status.hasEqualMs() && status.getDifferencesCount() == 0) {
             return MigrationText.NEXT_WAIT;
@@ -112,14 +112,14 @@ final class NextStep {
     private static MigrationText whileEqual(MoveStatusOrBuilder status, MovePlan plan) {
         if (!status.getClientsHereUnknown().isEmpty()) {
             return MigrationText.NEXT_WAIT;
-        } else if (status.getSending().getBack() && status.getClientsHere() == 0) {
+        } else if (CutOver.isRollback(status.getSending()) && status.getClientsHere() == 0) {
             return MigrationText.NEXT_REMOVE_ROSTER;
         } else if (!status.getClientsThereUnknown().isEmpty()
                 || (status.getClientsThere() == 0 && !status.getUsageUnknown().isEmpty())) {
             return MigrationText.NEXT_CHECK_CLIENTS;
         } else if (status.getClientsThere() == 0) {
             return status.getSourceCanStop() ? MigrationText.NEXT_REMOVE_SOURCE : MigrationText.NEXT_WAIT;
-        } else if (!plan.hasSending() && plan.getExpectedUntilMs() == 0) {
+        } else if ((!plan.hasSending() || plan.getSending().getPartial()) && plan.getExpectedUntilMs() == 0) {
             return MigrationText.NEXT_REDEPLOY;
         }
         return status.getRemainingClientsList().stream()

@@ -194,7 +194,7 @@ public final class SelectedClients {
         return Maps.filterValues(
                         plan.getBridgesMap(),
                         untilMs -> shared.times().elapsedMs(untilMs) < WantedReplicas.RETURN_MS
-                                && !(plan.getSending().getBack() && untilMs == plan.getExpectedUntilMs()))
+                                && !(CutOver.isRollback(plan.getSending()) && untilMs == plan.getExpectedUntilMs()))
                 .keySet();
     }
 

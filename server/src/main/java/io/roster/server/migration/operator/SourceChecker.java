@@ -42,6 +42,7 @@ import io.roster.server.migration.sync.ServerComparison;
 import io.roster.server.migration.sync.ServiceSync;
 import io.roster.server.migration.sync.SourceReplicas;
 import io.roster.server.migration.sync.UsedNames;
+import io.roster.server.migration.sync.WiderRights;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.security.AccessControl;
@@ -70,6 +71,9 @@ public final class SourceChecker {
 
     /** A service and a configuration that do not exist: removing them shows whether the account may write. */
     private static final String PROBE = "roster-move-check";
+
+    private static final Set<String> KEPT =
+            Set.of(MigrationText.PERMISSION_NOT_COPIED.name(), MigrationText.ANONYMOUS_ONLY_HERE.name());
 
     private final SourceConnector connector;
     private final Registry registry;
@@ -111,9 +115,9 @@ public final class SourceChecker {
     }
 
     /** The findings that the status keeps showing, because no comparison finds them again. */
-    static List<MoveFinding> lostPermissions(SourceCheck check) {
+    static List<MoveFinding> lastingNotes(SourceCheck check) {
         return check.getFindingsList().stream()
-                .filter(each -> each.getCodedSubject().getCode().equals(CommonText.ROLE.name()))
+                .filter(each -> KEPT.contains(each.getCodedText().getCode()))
                 .map(each -> each.toBuilder().setKind(Kind.KIND_NOTE).build())
                 .toList();
     }
@@ -318,6 +322,9 @@ public final class SourceChecker {
                     uneven.put(
                             service,
                             ServerComparison.differences(source.reader().cluster(), service));
+                    if (source.reader().mislabelsInstances(service)) {
+                        add(Kind.KIND_DIFFERENCE, subject, MigrationText.LISTED_AS_EPHEMERAL.of());
+                    }
                     checkSettings(service, there.settings());
                     checkInstances(
                             service,
@@ -525,6 +532,8 @@ public final class SourceChecker {
                         Kind.KIND_DIFFERENCE,
                         MigrationText.SOURCE_USERS.of(),
                         result.getLogin() ? MigrationText.LOGIN_ONLY_THERE.of() : MigrationText.LOGIN_ONLY_HERE.of());
+            } else if (result.getLogin() && access.anonymous().haveGrants()) {
+                add(Kind.KIND_NOTE, MigrationText.SOURCE_USERS.of(), MigrationText.ANONYMOUS_ONLY_HERE.of());
             }
             // By default, Nacos 3 has users although its clients need no login.
             if ((!result.getLogin() && clients.token().isEmpty()) || !access.isOn()) {
@@ -540,6 +549,8 @@ public final class SourceChecker {
                                 Kind.KIND_DIFFERENCE,
                                 CommonText.ROLE.of(role),
                                 MigrationText.PERMISSION_NOT_COPIED.of(permission)));
+                WiderRights.find(users, access.editor().accounts())
+                        .forEach((subject, text) -> add(Kind.KIND_NOTE, subject, text));
                 for (Account user : users.accounts()) {
                     Account present = access.editor().accounts().find(user.name());
                     if (present != null && present.secret().equals(user.secret())) {

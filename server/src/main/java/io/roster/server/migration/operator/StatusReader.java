@@ -105,7 +105,7 @@ public final class StatusReader {
                 status.setSourceCanStop(hadAllData() && awaited.isEmpty());
                 addNotes(status, status.getSourceStopped() ? awaited : List.of(), MigrationText.NOT_REGISTERED_YET);
             }
-            if (status.getSending().getBack()) {
+            if (CutOver.isRollback(status.getSending())) {
                 status.clearRemainingClients()
                         .addAllRemainingClients(status.getSending().getRunning() ? List.of() : named(clients.here()));
             }

@@ -82,7 +82,7 @@ public final class WriteEnabling {
                     .getCheckBuilder()
                     .setUsers(users);
             if (!access.getUsersUnknown()) {
-                plan.getCheckBuilder().clearFindings().addAllFindings(SourceChecker.lostPermissions(access));
+                plan.getCheckBuilder().clearFindings().addAllFindings(SourceChecker.lastingNotes(access));
             }
         });
         Blocking.await(runner.get().whenFollowed());

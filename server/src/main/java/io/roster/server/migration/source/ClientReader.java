@@ -10,6 +10,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.protocol.nacos.model.UnservedFeature;
 import io.roster.server.security.authentication.Account;
 import io.roster.server.security.authentication.UserRole;
+import io.roster.server.security.principal.Grant;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.List;
@@ -54,8 +55,13 @@ public interface ClientReader {
      * Users and roles.
      *
      * @param leftOut the permissions that have no form here, by their roles
+     * @param writeOnly the grants of the roles that do not allow reading there, by their roles
      */
-    record Users(List<Account> accounts, List<UserRole> roles, Multimap<String, String> leftOut) {}
+    record Users(
+            List<Account> accounts,
+            List<UserRole> roles,
+            Multimap<String, String> leftOut,
+            Multimap<String, Grant> writeOnly) {}
 
     /**
      * The names that clients listen or subscribe to. They need not exist. The migration counts only if it has the address of a
@@ -98,7 +104,7 @@ public interface ClientReader {
     }
 
     default Users users() throws IOException {
-        return new Users(List.of(), List.of(), ImmutableMultimap.of());
+        return new Users(List.of(), List.of(), ImmutableMultimap.of(), ImmutableMultimap.of());
     }
 
     /** Whether its clients must log in. */

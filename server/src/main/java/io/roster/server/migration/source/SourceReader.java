@@ -70,6 +70,11 @@ public interface SourceReader extends AutoCloseable {
         return null;
     }
 
+    /** Whether a read has found persistent instances that it lists as ephemeral. All reads return their true kind. */
+    default boolean mislabelsInstances(ServiceName service) {
+        return false;
+    }
+
     /** Whether an override outlasts a new registration of its instance. Nacos 1 changes the registration itself. */
     default boolean keepsOverrides() {
         return true;

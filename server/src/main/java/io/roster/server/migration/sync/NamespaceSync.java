@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
+import com.google.common.collect.ImmutableMultimap;
+import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.server.core.command.DurableCommand;
@@ -46,6 +48,9 @@ public final class NamespaceSync extends SyncItem {
     private final Registry registry;
     private final LocalNamespaces localNamespaces;
     private final AccessControl access;
+
+    /** The source's users and roles when they were last copied; null before that. */
+    private volatile ClientReader.@Nullable Users users;
 
     NamespaceSync(
             Synchronizer synchronizer,
@@ -100,6 +105,14 @@ public final class NamespaceSync extends SyncItem {
                     () -> copyUsers(source.reader().clients().users(), differences));
         }
         return differences;
+    }
+
+    /** Compares Roster's present accounts, so that a note ends when an operator acts on it after the source has stopped. */
+    Multimap<Sentence, Sentence> widerRights() {
+        ClientReader.Users theirs = users;
+        return theirs == null || !synchronizer.owns(KEY)
+                ? ImmutableMultimap.of()
+                : WiderRights.find(theirs, access.editor().accounts());
     }
 
     /** Describes a parent that a copy lacks. Parents are not copied, because they widen what users may read. */
@@ -174,9 +187,9 @@ public final class NamespaceSync extends SyncItem {
     }
 
     /** A user or a role that exists here stays as it is. Its copy follows the source. */
-    private void copyUsers(ClientReader.Users users, List<Sentence> differences) throws IOException {
+    private void copyUsers(ClientReader.Users theirs, List<Sentence> differences) throws IOException {
         AccountEditor editor = access.editor();
-        for (UserRole role : users.roles()) {
+        for (UserRole role : theirs.roles()) {
             copy(
                     CommonText.ROLE.of(role.name()),
                     SyncedDigests.digest(role.grants()),
@@ -186,7 +199,7 @@ public final class NamespaceSync extends SyncItem {
         }
         Set<String> names =
                 access.principals().stream().map(PrincipalView::name).collect(Collectors.toSet());
-        for (Account user : users.accounts()) {
+        for (Account user : theirs.accounts()) {
             if (objection(editor, user) == null) {
                 copy(
                         CommonText.USER.of(user.name()),
@@ -196,6 +209,7 @@ public final class NamespaceSync extends SyncItem {
                         () -> Blocking.await(editor.copyUser(user)));
             }
         }
+        users = theirs;
     }
 
     private void copy(Sentence what, long theirs, boolean isHere, List<Sentence> differences, Write write)

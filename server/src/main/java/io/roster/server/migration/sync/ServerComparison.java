@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Compares the lists that the servers of the source give for one service. {@link InstanceSync} compares Roster with only
@@ -43,18 +45,28 @@ public final class ServerComparison extends SyncItem {
         Map<InstanceKey, SetMultimap<String, Instance>> listed = new TreeMap<>();
         lists.forEach((server, list) ->
                 list.forEach(instance -> listed.computeIfAbsent(instance.key(), key -> HashMultimap.create())
-                        .put(server, MigrationMarks.plain(instance))));
+                        .put(server, instance)));
         List<Sentence> found = new ArrayList<>();
         listed.forEach((key, byServer) -> {
             String address = Text.address(key.ip(), key.port());
             Set<String> lacking = Sets.difference(lists.keySet(), byServer.keySet());
             if (!lacking.isEmpty()) {
                 found.add(MigrationText.MISSING_ON_SERVERS.of(address, String.join(", ", lacking)));
-            } else if (byServer.keySet().stream().map(byServer::get).distinct().count() > 1) {
+            } else if (differ(byServer, Instance::isPersistent)) {
+                found.add(MigrationText.SERVERS_DISAGREE_ON_KIND.of(address));
+            } else if (differ(byServer, MigrationMarks::plain)) {
                 found.add(MigrationText.SERVERS_DISAGREE.of(address));
             }
         });
         return found;
+    }
+
+    private static boolean differ(SetMultimap<String, Instance> byServer, Function<Instance, Object> part) {
+        return byServer.asMap().values().stream()
+                        .map(instances -> instances.stream().map(part).collect(Collectors.toSet()))
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     @Override

@@ -7,7 +7,11 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveLoad;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MovedNamespace;
+import io.roster.proto.v1.RemainingService;
+import io.roster.proto.v1.ServiceRef;
+import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.Sentences;
+import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.plan.Findings;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
@@ -23,11 +27,16 @@ import java.util.stream.Stream;
 /** Adds up the items of one server, and the parts of all servers. Used by one thread. */
 public final class StatusReport {
     private static final int MAX_DIFFERENCES = 100;
+    private static final int MAX_REMAINING = 1_000;
+    private static final Comparator<ServiceRef> BY_NAME = Comparator.comparing(ServiceRef::getNamespace)
+            .thenComparing(ServiceRef::getGroup)
+            .thenComparing(ServiceRef::getName);
 
     private final long nowMs;
     private final Map<String, MovedNamespace.Builder> namespaces = new TreeMap<>();
     private final List<MoveFinding> differences = new ArrayList<>();
     private final List<MoveFinding> notes = new ArrayList<>();
+    private final List<RemainingService> remaining = new ArrayList<>();
 
     StatusReport(long nowMs) {
         this.nowMs = nowMs;
@@ -38,10 +47,17 @@ public final class StatusReport {
                 Text.shown(id), shown -> MovedNamespace.newBuilder().setId(shown));
     }
 
-    void addService(InstanceSync item) {
+    void addService(ServiceName service, InstanceSync item) {
         MovedNamespace.Builder sum = namespace(item.namespace());
         sum.setInstancesHere(sum.getInstancesHere() + item.countHere())
                 .setInstancesThere(sum.getInstancesThere() + item.countThere());
+        if (item.countThere() > 0) {
+            remaining.add(RemainingService.newBuilder()
+                    .setService(NativeEncoder.ref(service))
+                    .setInstancesThere(item.countThere())
+                    .setInstancesHere(item.countHere())
+                    .build());
+        }
         item.departed()
                 .forEach(key ->
                         addNote(item.subject(), MigrationText.MAY_BE_SWITCHING.of(Text.address(key.ip(), key.port()))));
@@ -95,6 +111,10 @@ public final class StatusReport {
                 .sorted(Comparator.comparing(MoveFinding::getSubject))
                 .limit(MAX_DIFFERENCES)
                 .forEach(status::addNotes);
+        remaining.stream()
+                .sorted(Comparator.comparing(RemainingService::getService, BY_NAME))
+                .limit(MAX_REMAINING)
+                .forEach(status::addRemainingServices);
         return status;
     }
 
@@ -110,6 +130,7 @@ public final class StatusReport {
             part.getNamespacesList().forEach(each -> add(each, all.namespace(each.getId())));
             all.differences.addAll(part.getDifferencesList());
             all.notes.addAll(part.getNotesList());
+            all.remaining.addAll(part.getRemainingServicesList());
             add(part.getLoad(), load);
         }
         MoveStatus.Builder status = all.status().setLoad(load).setServers(parts.size());

@@ -422,15 +422,20 @@ public final class Synchronizer implements SourceReader.Listener {
         StatusReport report = new StatusReport(nowMs);
         services.forEach((service, item) -> {
             if (owns(service)) {
-                report.addService(item);
+                report.addService(service, item);
             }
         });
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
         sourceServers().warnings().forEach(each -> report.addNote(MigrationText.SOURCE_SERVERS.of(), each));
+        namespaces.widerRights().forEach(report::addNote);
         UsageRead used = usage;
         MoveStatus.Builder status =
                 report.status().setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));
+        if (isReserve()) {
+            // The instances of the other datacenter are meant to stay there.
+            status.clearRemainingServices();
+        }
         Sentences.set(
                 used == null ? MigrationText.USAGE_NOT_READ.of() : Sentence.of(used.unknown()),
                 status::setUsageUnknown,

@@ -98,6 +98,15 @@ public record Grant(Role role, String namespace, Scope scope, String prefix, boo
         return scope != Scope.CONFIGS && isIn(inNamespace);
     }
 
+    /** Whether it permits everything that another grant does. */
+    public boolean includes(Grant other) {
+        return role.includes(other.role)
+                && isIn(other.namespace)
+                && (scope == Scope.ALL || scope == other.scope)
+                && other.prefix.startsWith(prefix)
+                && (hasSecrets || !other.hasSecrets);
+    }
+
     public boolean coversAll(Role wanted) {
         return scope == Scope.ALL && role.includes(wanted) && namespace.equals(EVERY);
     }

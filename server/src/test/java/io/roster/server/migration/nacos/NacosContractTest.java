@@ -330,6 +330,10 @@ final class NacosContractTest {
             eventually(() -> assertThat(source.reader().follow(WEB).instances()).hasSize(2));
 
             ClientReader clients = source.reader().clients();
+            assertThat(source.reader().mislabelsInstances(WEB)).isFalse();
+            assertThat(clients.notes().stream().anyMatch(note -> note.contains("cannot verify")))
+                    .as("whether the kinds of instances are unverified")
+                    .isEqualTo(version.equals("2.1.2"));
             List<Remote> all = requireNonNull(clients.all());
             assertThat(all).extracting(Remote::address).contains("127.0.0.80:1").doesNotContain("127.0.0.78:1");
             assertThat(all).extracting(Remote::version).doesNotContain(SourceLoad.APP);

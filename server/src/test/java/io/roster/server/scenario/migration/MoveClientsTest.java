@@ -74,6 +74,49 @@ class MoveClientsTest extends Sites {
     }
 
     @Test
+    void theStatusNamesTheServicesThatStillHaveInstancesInTheSource() throws IOException {
+        Site there = site("there");
+        Site here = cluster(List.of(Ports.free(), Ports.free()), Map.of()).get(0);
+        there.register("prod/orders", 1);
+        there.register("prod/orders", 2);
+        here.register("prod/orders", 3);
+        there.register("billing", 4);
+        here.register("moved", 5);
+        there.register("db", Site.persistent(6));
+        here.mirror(Api.NACOS_2.at(there.port()));
+
+        assertThat(here.roster("migrate", "status"))
+                .containsPattern("\norders +DEFAULT_GROUP +prod +2 +1\nbilling +DEFAULT_GROUP +public +1 +0\nNext");
+        there.deregister("billing", 4, true);
+        eventually(() -> assertThat(here.status().getRemainingServicesList())
+                .extracting(each -> each.getService().getName())
+                .containsExactly("orders"));
+    }
+
+    @Test
+    void movingOneServiceBackNeitherBeginsNorEndsARollback() throws Exception {
+        Site there = site("there");
+        Site here = site("here");
+        here.register("orders", 1);
+        there.register("billing", 2);
+        consumer(there, 1, "public");
+        here.mirror(Api.NACOS_2.at(there.port()));
+        SendClientsRequest all = SendClientsRequest.newBuilder().setBack(true).build();
+        SendClientsRequest one =
+                all.toBuilder().setService(Site.service("orders")).build();
+
+        send(here, one);
+        assertThat(here.roster("migrate", "status"))
+                .contains("CLIENT IN SOURCE", "127.0.1.1", "billing", "Next: redeploy each application");
+
+        send(here, all);
+        send(here, one);
+        assertThat(here.roster("migrate", "status"))
+                .contains("CLIENT IN ROSTER", "Next: complete the rollback")
+                .doesNotContain("billing");
+    }
+
+    @Test
     void theAddressOfARemovedOrDisabledReplicaIsNoClient() throws Exception {
         Site there = site("there");
         Site here = site("here");
@@ -157,6 +200,11 @@ class MoveClientsTest extends Sites {
         assertThat(here.roster("migrate", "held", "--keep=all")).contains("Nothing was resolved");
         assertThat(here.roster("migrate", "writes")).contains("No write was found");
         assertThat(here.roster("migrate", "undo", "--since=1h")).contains("Nothing was undone");
+    }
+
+    private static void send(Site here, SendClientsRequest request) {
+        here.move().sendClients(request);
+        eventually(() -> assertThat(here.status().getSending().getRunning()).isFalse());
     }
 
     private static String clientsOf(Site source) throws IOException {

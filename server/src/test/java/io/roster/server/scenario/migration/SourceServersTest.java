@@ -60,6 +60,42 @@ class SourceServersTest extends Sites {
     }
 
     @Test
+    void persistentInstancesThatAreListedAsEphemeralArriveAsPersistent() throws IOException {
+        Site there = site("there");
+        Site here = site("here");
+        there.register("db", Site.persistent(1));
+        there.register("db", Site.persistent(2));
+        there.register("orders", 3);
+        SourceProxy nacos = mislabeling(there);
+
+        assertThat(here.roster("migrate", "check", nacos.address(), "--read-only"))
+                .containsPattern("public +2 +1 +2 ")
+                .containsOnlyOnce("as ephemeral")
+                .contains("difference: service public/DEFAULT_GROUP/db: a server of Nacos lists its persistent");
+        here.roster("migrate", "start", "--read-only");
+        here.awaitEqual();
+        here.roster("migrate", "finish", "--force");
+
+        here.awaitPorts("orders");
+        assertThat(here.ports("db")).containsExactly(1, 2);
+    }
+
+    @Test
+    void kindsThatCannotBeVerifiedAreReported() throws IOException {
+        Site first = site("first");
+        Site second = site("second");
+        first.register("db", Site.persistent(1));
+        second.register("db", Site.persistent(1));
+        SourceProxy wrong = mislabeling(second);
+        SourceProxy cluster = clusterOf(first, wrong.port());
+        cluster.respond("/nacos/v1/console/server/state", "{\"version\": \"2.5.1\"}");
+        cluster.rewrite(uri -> uri.replace("/publisher/list", "/forbidden"));
+
+        assertThat(site("here").roster("migrate", "check", cluster.address(), "--read-only"))
+                .contains("disagree on whether 127.0.0.9:1 is persistent", "Roster cannot verify it");
+    }
+
+    @Test
     void anUnreachableServerIsOnlyAWarning() throws IOException {
         Site first = site("first");
         Site here = site("here");
@@ -87,6 +123,14 @@ class SourceServersTest extends Sites {
         here.roster("migrate", "check", address(cluster, 3), "--read-only");
         here.roster("migrate", "start", "--read-only");
         assertThatThrownBy(() -> here.roster("migrate", "enable-writes")).hasMessageContaining("needs its v1 API");
+    }
+
+    /** As a Nacos after some restarts. */
+    private SourceProxy mislabeling(Site source) throws IOException {
+        SourceProxy proxy = opened(new SourceProxy(source.port()));
+        proxy.respond("/nacos/v1/console/server/state", "{\"version\": \"2.5.1\"}");
+        proxy.edit((uri, body) -> body.replace("\"ephemeral\":false", "\"ephemeral\":true"));
+        return proxy;
     }
 
     private static String address(SourceProxy cluster, int api) {

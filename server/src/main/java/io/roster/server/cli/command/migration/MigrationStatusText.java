@@ -8,6 +8,7 @@ import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveLoad;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MovedNamespace;
+import io.roster.proto.v1.RemainingService;
 import io.roster.proto.v1.SourceCheck;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
@@ -154,7 +155,12 @@ public final class MigrationStatusText {
         printUnknown("clients in Roster", status.getClientsHereUnknown(), out);
         printUnknown("what the clients of the source use", status.getUsageUnknown(), out);
         if (!status.getReadOnly()) {
-            printRemaining(status, out);
+            boolean isRollback =
+                    status.getSending().getBack() && !status.getSending().getPartial();
+            printRemainingClients(status, isRollback, out);
+            if (!isRollback) {
+                printRemainingServices(status, out);
+            }
         }
         ClientSending sending = status.getSending();
         if (sending.getRunning()) {
@@ -172,11 +178,34 @@ public final class MigrationStatusText {
         status.getDifferencesList().forEach(each -> line(out, each.getSubject() + ": " + each.getText()));
     }
 
-    private static void printRemaining(MoveStatus status, PrintWriter out) {
+    private static void printRemainingServices(MoveStatus status, PrintWriter out) {
+        List<RemainingService> services = status.getRemainingServicesList();
+        if (services.isEmpty()) {
+            return;
+        }
+        Table table = new Table("SERVICE IN SOURCE", "GROUP", "NAMESPACE", "INSTANCES IN SOURCE", "IN ROSTER");
+        services.forEach(each -> table.row(
+                each.getService().getName(),
+                each.getService().getGroup(),
+                each.getService().getNamespace(),
+                each.getInstancesThere(),
+                each.getInstancesHere()));
+        table.print(out);
+        int more = status.getNamespacesList().stream()
+                        .mapToInt(MovedNamespace::getInstancesThere)
+                        .sum()
+                - services.stream()
+                        .mapToInt(RemainingService::getInstancesThere)
+                        .sum();
+        if (more > 0) {
+            line(out, "and " + count(more, "instance") + " of other services");
+        }
+    }
+
+    private static void printRemainingClients(MoveStatus status, boolean isBack, PrintWriter out) {
         if (status.getRemainingClientsCount() == 0) {
             return;
         }
-        boolean isBack = status.getSending().getBack();
         Table table = new Table(isBack ? "CLIENT IN ROSTER" : "CLIENT IN SOURCE", "ADDRESS", "VERSION", "REDIRECT");
         status.getRemainingClientsList()
                 .forEach(each -> table.row(
