@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A MySQL server with Nacos's schema. It reads no option file, and has its own port and socket. Used by one thread. */
+/**
+ * A MySQL server with Nacos's schema. It reads no option file, and has its own port and socket. Its time zone is China's,
+ * while the JDBC URL says UTC, as in Nacos's sample. Used by one thread.
+ */
 final class MySql implements AutoCloseable {
 
     private final int port = RosterProcess.freePorts();
@@ -39,7 +42,12 @@ final class MySql implements AutoCloseable {
                     .isTrue();
         }
         // The socket is relative to the data directory, because its path may have only 107 bytes.
-        process = mysqld("--bind-address=127.0.0.1", "--port=" + port, "--socket=mysql.sock", "--mysqlx=OFF");
+        process = mysqld(
+                "--bind-address=127.0.0.1",
+                "--port=" + port,
+                "--socket=mysql.sock",
+                "--mysqlx=OFF",
+                "--default-time-zone=+08:00");
     }
 
     /** Waits for the start, and returns the system properties with which Nacos uses this server. */
@@ -48,7 +56,8 @@ final class MySql implements AutoCloseable {
         return List.of(
                 "-Dspring.sql.init.platform=mysql",
                 "-Ddb.num=1",
-                "-Ddb.url.0=jdbc:mysql://127.0.0.1:" + port + "/nacos?useSSL=false&allowPublicKeyRetrieval=true",
+                "-Ddb.url.0=jdbc:mysql://127.0.0.1:" + port
+                        + "/nacos?useSSL=false&allowPublicKeyRetrieval=true&serverTimezone=UTC",
                 "-Ddb.user.0=nacos",
                 "-Ddb.password.0=nacos");
     }

@@ -4,11 +4,18 @@ package io.roster.it.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.it.fleet.Migration.Phase;
 import io.roster.it.reference.NacosDownload;
+import io.roster.it.reference.NacosServer;
+import io.roster.it.reference.Wait;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -37,29 +44,88 @@ class NacosClusterIT {
     @MethodSource("io.roster.it.reference.NacosDownload#given")
     void switchOneAddress(NacosDownload download) throws Throwable {
         clusterOf(download).run("switch", run -> {
-            String address = run.clients.virtualIp.address();
-            run.clients.configure(List.of(address));
-            run.provide("plain", SEVERAL);
-            List<Provider> disabled = run.provide("disabled");
-            useNacos(run, disabled, run.provide("weighted"));
-
-            run.enter(Phase.READ_ONLY);
-            // Once Nacos has stopped, the last address leads the migration to Roster itself.
-            start(run, String.join(",", run.nacos.addresses()) + ',' + address, " --read-only");
-            run.restartRoster();
-
-            run.enter(Phase.ONLY_ROSTER);
-            run.step("kill Nacos, and switch the address", () -> {
-                run.expectNextStep("kill all servers of the source");
-                run.clients.stopObserving(run.nacos);
-                run.nacos.close();
-                run.expectNextStep("until all instances have registered");
-                assertThat(run.migrate("finish", 1)).contains("have not registered with Roster");
-                run.switchAddress();
-                // The guide pauses deployments until then: a changed registration would keep its former values.
-                run.expectNextStep("if you have stopped the source permanently");
-            });
+            List<Provider> disabled = switchAddress(run, run::restartRoster);
             finish(run, disabled);
+        });
+    }
+
+    /** The address is a DNS name, so its change closes no connection. */
+    @ParameterizedTest
+    @MethodSource("io.roster.it.reference.NacosDownload#given")
+    void rollBackASwitchedAddress(NacosDownload download) throws Throwable {
+        clusterOf(download).run("rollback", run -> {
+            switchAddress(run, () -> {});
+            run.step("change Roster", () -> run.provide("latecomer"));
+
+            run.step("start Nacos", () -> {
+                run.nacos.restartAll();
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMinutes(1));
+            });
+            run.step("enable writes", () -> {
+                run.migrate("enable-writes" + run.login);
+                run.expectAgreement();
+                run.clients.poll(run.nacos);
+                run.clients.subscribe(run.nacos);
+            });
+            run.enter(Phase.ROLLED_BACK);
+            run.step("switch the address back", () -> {
+                run.clients.stopObserving(run.roster);
+                run.migrate("clients --expect 2");
+                run.clients.virtualIp.resolveTo(run.nacos.addresses());
+                run.migrate("back");
+                for (int member = 0; member < run.roster.addresses().size(); member++) {
+                    run.roster.stop(member);
+                    run.roster.start(member);
+                }
+                run.expectNextStep("remove Roster's address");
+            });
+            run.enter(Phase.ONLY_NACOS);
+            run.step("finish, and stop Roster", () -> {
+                run.migrate("finish");
+                run.roster.close();
+            });
+            run.outlastExpiry();
+        });
+    }
+
+    /** Its configurations have times that are 8 hours ahead, and one server flags a persistent instance wrongly. */
+    @ParameterizedTest
+    @MethodSource("io.roster.it.reference.NacosDownload#given")
+    void whatNacosReportsWronglyDecidesNothing(NacosDownload download) throws Throwable {
+        clusterOf(download).run("wrong", run -> {
+            run.provide("plain");
+            run.startConsumers();
+            AtomicInteger number = new AtomicInteger();
+            Wait.untilAsserted(
+                    "a mislabeled instance",
+                    () -> assertThat(run.nacos.server(0).registerMislabeled("db" + number.incrementAndGet()))
+                            .isTrue());
+            String db = "db" + number;
+            NacosServer wrong = mislabeling(run.nacos, db);
+
+            for (String choice : List.of("ours", "newest")) {
+                wrong.publish(choice, "from Nacos");
+                // MySQL rounds the times to seconds.
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+                run.roster.publish(choice, "from Roster");
+                assertThat(run.migrate("check nacos://" + wrong.address() + run.login))
+                        .contains(db + ": a server of Nacos lists its persistent instances as ephemeral");
+                run.migrate("start --conflicts " + choice);
+                run.expectAgreement();
+                assertThat(run.roster.outputOf("config get " + choice)).isEqualTo("from Roster");
+                Wait.untilAsserted(
+                        "Roster's content",
+                        () -> assertThat(wrong.content(choice)).hasValue("from Roster"));
+
+                wrong.delete(choice);
+                Wait.untilAsserted(
+                        "the deletion",
+                        () -> assertThat(run.roster.outputOf("config get " + choice))
+                                .contains("does not exist"));
+                run.expectAgreement();
+                run.migrate("finish --force");
+                assertThat(run.roster.outputOf("instances " + db)).contains("127.0.3.", "persistent");
+            }
         });
     }
 
@@ -75,6 +141,8 @@ class NacosClusterIT {
             run.enter(Phase.TWO_WAY);
             start(run, String.join(",", run.nacos.addresses()), "");
             run.expectNextStep("redeploy each application");
+            assertThat(run.migrate("status"))
+                    .containsPattern(Provider.SERVICE + " +DEFAULT_GROUP +" + NacosServer.NAMESPACE + " +5 +0");
             run.clients.configure(run.roster.addresses());
             run.provide("new", SEVERAL);
             List<Provider> scripted = run.provide("scripted");
@@ -133,8 +201,49 @@ class NacosClusterIT {
         });
     }
 
+    private static NacosServer mislabeling(NacosSide nacos, String service) throws Exception {
+        List<NacosServer> wrong = new ArrayList<>();
+        for (int i = 0; i < nacos.addresses().size(); i++) {
+            NacosServer server = nacos.server(i);
+            Wait.untilAsserted(
+                    "the instance", () -> assertThat(server.hosts(service)).hasSize(1));
+            if (server.hosts(service).path(0).path("ephemeral").asBoolean()) {
+                wrong.add(server);
+            }
+        }
+        assertThat(wrong).as("the servers that list it as ephemeral").isNotEmpty();
+        return wrong.get(0);
+    }
+
     private static MigrationSetup clusterOf(NacosDownload download) {
         return new MigrationSetup(download, 3, MigrationSetup.DEFAULT_EXPIRY);
+    }
+
+    /** Takes the steps of "Switch one address" before the finish. Returns the disabled providers. */
+    private static List<Provider> switchAddress(Migration run, Runnable whileCopying) throws IOException {
+        String address = run.clients.virtualIp.address();
+        run.clients.configure(List.of(address));
+        run.provide("plain", SEVERAL);
+        List<Provider> disabled = run.provide("disabled");
+        useNacos(run, disabled, run.provide("weighted"));
+
+        run.enter(Phase.READ_ONLY);
+        // Once Nacos has stopped, the last address leads the migration to Roster itself.
+        start(run, String.join(",", run.nacos.addresses()) + ',' + address, " --read-only");
+        whileCopying.run();
+
+        run.enter(Phase.ONLY_ROSTER);
+        run.step("kill Nacos, and switch the address", () -> {
+            run.expectNextStep("kill all servers of the source");
+            run.clients.stopObserving(run.nacos);
+            run.nacos.close();
+            run.expectNextStep("until all instances have registered");
+            assertThat(run.migrate("finish", 1)).contains("have not registered with Roster");
+            run.switchAddress();
+            // The guide pauses deployments until then: a changed registration would keep its former values.
+            run.expectNextStep("if you have stopped the source permanently");
+        });
+        return disabled;
     }
 
     private static void useNacos(Migration run, List<Provider> disabled, List<Provider> weighted) {

@@ -46,6 +46,18 @@ final class NacosSide implements Side {
         }
     }
 
+    /** Starts all servers again, with their data. */
+    void restartAll() throws IOException {
+        for (NacosServer server : servers) {
+            server.launch();
+        }
+        servers.forEach(NacosSide::awaitReady);
+    }
+
+    NacosServer server(int number) {
+        return servers.get(number);
+    }
+
     /**
      * A new cluster lists instances before each server can store overrides. The hash of an address selects the server,
      * so consecutive ports reach them all. The service must exist.

@@ -99,10 +99,22 @@ final class RosterSide implements Side {
 
     @Override
     public void publish(long content) {
+        publish(Client.CONFIG, Long.toString(content));
+    }
+
+    void publish(String dataId, String content) {
         api.call(
                 "Config/Publish",
-                "{key: {namespace: '%s', dataId: '%s'}, content: '%d'}"
-                        .formatted(NacosServer.NAMESPACE, Client.CONFIG, content));
+                "{key: {namespace: '%s', dataId: '%s'}, content: '%s'}"
+                        .formatted(NacosServer.NAMESPACE, dataId, content));
+    }
+
+    /** The output of a command for the namespace of the tests. */
+    String outputOf(String line) throws InterruptedException {
+        try (RosterProcess command = command(line + " -n " + NacosServer.NAMESPACE)) {
+            var unused = command.exitCode();
+            return String.join("\n", command.output());
+        }
     }
 
     @Override

@@ -52,6 +52,11 @@ final class VirtualIp implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
+    /** Like a change in DNS, it leaves the open connections alone. */
+    synchronized void resolveTo(List<String> next) {
+        servers = next;
+    }
+
     /** Also closes the connections to the former servers. */
     synchronized void pointAt(List<String> next) throws IOException {
         servers = next;

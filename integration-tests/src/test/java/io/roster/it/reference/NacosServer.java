@@ -193,11 +193,11 @@ public final class NacosServer implements AutoCloseable {
         call("POST", config(dataId) + "&content=" + URLEncoder.encode(content, StandardCharsets.UTF_8));
     }
 
-    void delete(String dataId) throws IOException, InterruptedException {
+    public void delete(String dataId) throws IOException, InterruptedException {
         call("DELETE", config(dataId));
     }
 
-    Optional<String> content(String dataId) throws IOException, InterruptedException {
+    public Optional<String> content(String dataId) throws IOException, InterruptedException {
         HttpResponse<String> response = send("GET", config(dataId));
         assertThat(response.statusCode()).as(response.body()).isIn(200, 404);
         return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
@@ -211,6 +211,32 @@ public final class NacosServer implements AutoCloseable {
                         "POST",
                         "/v1/ns/instance?ephemeral=false&ip=%s&namespaceId=%s&serviceName=%s&port=%d&weight=%s"
                                 .formatted(ip, NAMESPACE, service, port, weight)));
+    }
+
+    /**
+     * Registers a persistent instance that one server of the cluster lists as ephemeral, as some do after a restart. That
+     * server has created the service for an ephemeral instance, which is gone before the others learn of it.
+     *
+     * @return false if the others have learned of it, so that the cluster has rejected the instance
+     */
+    public boolean registerMislabeled(String service) throws IOException, InterruptedException {
+        String route =
+                "/v1/ns/instance?namespaceId=%s&serviceName=%s&port=%d&ip=127.0.3.".formatted(NAMESPACE, service, port);
+        call("POST", route + 1);
+        call("DELETE", route + 1);
+        // The hash of an address selects the server, so consecutive ones reach them all.
+        for (int host = 2; host <= 4; host++) {
+            if (send("POST", route + host + "&ephemeral=false").statusCode() == 200) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The instances of a service as this server lists them. */
+    public JsonNode hosts(String service) throws IOException, InterruptedException {
+        return JSON.readTree(call("GET", "/v1/ns/instance/list?namespaceId=" + NAMESPACE + "&serviceName=" + service))
+                .path("hosts");
     }
 
     /** Replaces the whole override of an ephemeral instance, as a deployment script does. */
@@ -233,9 +259,7 @@ public final class NacosServer implements AutoCloseable {
 
     /** The weights of a service's instances, by IP address. */
     public Map<String, Double> weights(String service) throws IOException, InterruptedException {
-        JsonNode list =
-                JSON.readTree(call("GET", "/v1/ns/instance/list?namespaceId=" + NAMESPACE + "&serviceName=" + service));
-        return list.path("hosts")
+        return hosts(service)
                 .valueStream()
                 .collect(Collectors.toMap(
                         each -> each.path("ip").asText(),
