@@ -97,9 +97,10 @@ class DrainScopeTest {
 
         String drain = run("admin", "drain --force " + options);
         assertThat(drain).contains(line).doesNotContain("Already").endsWith("exit 0");
-        assertThat(drain.lines().filter(each -> each.contains("warning")))
+        assertThat(drain.lines().filter(each -> each.contains("warning") && !each.contains("stays in traffic")))
                 .isNotEmpty()
                 .allMatch(each -> each.contains("has no healthy instance left"));
+        assertThat(drain.contains("127.0.0.9:1 stays in traffic")).isEqualTo(selected.size() < PLACES.size());
         assertThat(drained()).isEqualTo(selected);
 
         assertThat(run("admin", "drain --force " + options.replaceAll(" -.*", "")))
@@ -115,7 +116,7 @@ class DrainScopeTest {
     void theListSaysWhereADrainIsAndAWideUndrainEndsItEverywhere() {
         assertThat(run("admin", "-n test --json drain --zone x --force"))
                 .contains("\"scope\":{\"namespace\":\"test\"}")
-                .matches("\\{.*}\\R(roster: warning: .*\\R){2}exit 0");
+                .matches("\\{.*}\\R(roster: warning: .*\\R){3}exit 0");
         run("admin", "drain --zone x -n prod -g PAY --force");
 
         assertThat(run("admin", "undrain")).containsPattern("--zone x +3 +prod/PAY,test/DEFAULT_GROUP,test/PAY");

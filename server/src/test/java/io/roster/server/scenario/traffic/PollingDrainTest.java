@@ -50,7 +50,7 @@ class PollingDrainTest extends Sites {
                 instances + " --timeout 90s --json",
                 () -> site.register("orders", Site.instance(2).setIp("127.0.0.8")));
 
-        assertThat(printed)
+        assertThat(printed.replaceAll(".* stays in traffic in orders \\(namespace elsewhere.*\\R", ""))
                 .hasLineCount(2)
                 .containsPattern("Waiting another [123] s")
                 .contains("\"complete\":true")
