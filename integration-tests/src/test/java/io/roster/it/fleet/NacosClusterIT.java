@@ -121,10 +121,10 @@ class NacosClusterIT {
                 Wait.untilAsserted(
                         "the deletion",
                         () -> assertThat(run.roster.outputOf("config get " + choice))
-                                .contains("does not exist"));
+                                .contains("It was deleted"));
                 run.expectAgreement();
                 run.migrate("finish --force");
-                assertThat(run.roster.outputOf("instances " + db)).contains("127.0.3.", "persistent");
+                assertThat(run.roster.outputOf("instances --json " + db)).contains("127.0.3.", "\"ephemeral\":false");
             }
         });
     }
