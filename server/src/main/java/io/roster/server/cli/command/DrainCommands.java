@@ -104,9 +104,9 @@ final class DrainCommands {
                                     .setKeepListed(isKeptListed)
                                     .build())
                             .build();
-            if (isKeptListed) {
-                invocation.warn(
-                        "with --keep-listed, consumers that ignore weights, such as Dubbo, keep calling the instance");
+            if (isKeptListed && !isJson()) {
+                invocation.progress(
+                        "With --keep-listed, consumers that ignore weights, such as Dubbo, keep calling the instance.");
             }
             if (isDryRun) {
                 invocation.warnOfIgnored("with --dry-run", "--force", "--timeout", "--hold", "--reason");
