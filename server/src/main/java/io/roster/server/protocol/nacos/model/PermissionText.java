@@ -46,6 +46,15 @@ public record PermissionText(String resource, String action) {
      * @throws RegistryException INVALID_ARGUMENT if this server has no such permission
      */
     public Grant grant() {
+        Grant grant = parse();
+        // In Nacos, prod* covers several namespaces. Here it would be the name of one, and permit nothing.
+        if (grant.namespace().contains(ANY) && !grant.namespace().equals(ANY)) {
+            throw RegistryException.invalid("resource", resource, "one namespace, or * for all");
+        }
+        return grant;
+    }
+
+    private Grant parse() {
         Role role = switch (action) {
             case "r" -> Role.READ;
             case "w", "rw" -> Role.WRITE;
@@ -82,7 +91,7 @@ public record PermissionText(String resource, String action) {
 
     /** Whether a grant is listed with this text. Nacos has no action for operators: their grants are listed as {@code rw}, too. */
     public boolean describes(Grant grant) {
-        return of(grant).equals(of(grant()));
+        return of(grant).equals(of(parse()));
     }
 
     private static boolean endsWithStar(String text) {

@@ -63,6 +63,9 @@ class UserApiTest {
         assertThat(list(http.login("developer", "secret1"), "orders")).isEqualTo(403);
         assertThat(call("POST", roles, "role=readers&username=developer").status())
                 .isEqualTo(200);
+        assertThat(call("POST", permissions, "role=readers&resource=pub*:*:*&action=r")
+                        .status())
+                .isEqualTo(400);
         assertThat(call("POST", permissions, "role=readers&resource=public:*:naming/ord*&action=r")
                         .status())
                 .isEqualTo(200);
