@@ -66,7 +66,7 @@ class NacosAccessTest {
             assertThat(ask(type, "", body)).as(type).contains("\"errorCode\":403");
             assertThat(ask(type, "nonsense", body)).as(type).contains("\"errorCode\":403");
         }
-        for (String type : all.subList(0, 5)) {
+        for (String type : all.subList(0, 4)) {
             assertThat(ask(type, server.outsider.secret(), body)).as(type).contains("\"errorCode\":403");
         }
         for (String type : all.subList(0, 3)) {
@@ -79,7 +79,7 @@ class NacosAccessTest {
                 .contains("\"resultCode\":200");
         assertThat(ask("ServiceQueryRequest", server.reader.secret(), body)).contains("10.0.0.1");
         assertThat(ask("ServiceListRequest", server.reader.secret(), body)).contains("orders");
-        assertThat(ask("ServiceListRequest", server.partly.secret(), body))
+        assertThat(ask("ServiceListRequest", server.outsider.secret(), body))
                 .contains("\"count\":0")
                 .doesNotContain("orders");
         assertThat(ask("HealthCheckRequest", "", "{}")).contains("\"resultCode\":200");

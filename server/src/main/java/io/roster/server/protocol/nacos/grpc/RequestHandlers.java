@@ -339,7 +339,6 @@ public final class RequestHandlers {
         NacosRequestBody body = request.body();
         String namespace = decoder.namespace(body.namespace);
         String group = decoder.group(body.group);
-        access.authorizeSomeService(request.caller(), namespace, request.type());
         long from = Math.max(0, body.pageNo - 1L) * Math.max(0, body.pageSize);
         ServicePage page = new ServicePage(from, Math.min(body.pageSize, MAX_PAGE));
         Predicate<ServiceName> readable = access.readable(request.caller());

@@ -91,15 +91,20 @@ class ListAccessTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "/v1/ns/service/list?pageNo=1&pageSize=9",
                 "/v1/ns/service/names?namespaceId=public",
-                "/v1/ns/catalog/services",
-                "/v2/ns/service/list",
-                "/v3/admin/ns/service/list",
-                "/v3/console/ns/service/list"
+                "/v1/ns/catalog/services?serviceNameParam=s",
+                "/v3/admin/ns/service/list?serviceNameParam=s",
+                "/v3/console/ns/service/list?groupNameParam=DEFAULT"
             })
-    void servicesNeedAGrantInTheNamespace(String path) {
+    void aSearchOfServicesNeedsAGrantInTheNamespace(String path) {
         assertListedOnlyFor(OF_SERVICES, OF_CONFIGS, path);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/ns/service/list?pageNo=1&pageSize=9", "/v3/admin/ns/service/list"})
+    void aPlainListOfServicesIsEmptyWithoutAGrant(String path) {
+        assertThat(call(OUTSIDER, "GET", path).status()).isEqualTo(200);
+        assertThat(call(OUTSIDER, "GET", path).body()).doesNotContain("orders");
     }
 
     @Test

@@ -66,16 +66,19 @@ final class CatalogCalls {
 
     private void names(Exchange exchange, Page page, String field) {
         // Programs ask this, so it has the inherited services, too.
-        List<ServiceName> all = Streams.stream(
-                        registry.inheritance().names(namespace(exchange), reader.group(exchange.parameters()), null))
+        List<ServiceName> all = Streams.stream(registry.inheritance()
+                        .names(reader.namespace(exchange.parameters()), reader.group(exchange.parameters()), null))
                 .filter(access.readable(exchange.caller()))
                 .toList();
         exchange.data(object().put("count", all.size())
                 .putPOJO(field, page.cut(all).stream().map(ServiceName::name).toList()));
     }
 
-    /** The namespace of a request, in which the caller must be able to read some service. */
-    private String namespace(Exchange exchange) {
+    /**
+     * The namespace of a search, in which the caller must be able to read some service. A plain list stays empty instead,
+     * because applications and health checks request it without needing any service.
+     */
+    private String searchedNamespace(Exchange exchange) {
         String namespace = reader.namespace(exchange.parameters());
         access.authorizeSomeService(exchange.caller(), namespace, exchange.action());
         return namespace;
@@ -98,7 +101,7 @@ final class CatalogCalls {
         Predicate<String> wanted = pattern(exchange.parameters(), "expr");
         Map<String, List<String>> found = new TreeMap<>();
 
-        for (String namespace : isOfAll ? registry.namespaces(MAX_NAMESPACES) : List.of(namespace(exchange))) {
+        for (String namespace : isOfAll ? registry.namespaces(MAX_NAMESPACES) : List.of(searchedNamespace(exchange))) {
             if (!access.maySee(exchange.caller(), namespace)) {
                 continue;
             }
@@ -184,7 +187,8 @@ final class CatalogCalls {
 
     private List<ServiceName> find(Exchange exchange, String hideEmpty) {
         Parameters parameters = exchange.parameters();
-        String namespace = namespace(exchange);
+        boolean isSearch = parameters.find("serviceNameParam") != null || parameters.find("groupNameParam") != null;
+        String namespace = isSearch ? searchedNamespace(exchange) : reader.namespace(parameters);
         Predicate<String> name = pattern(parameters, "serviceNameParam");
         Predicate<String> group = pattern(parameters, "groupNameParam");
         boolean isEmptyHidden = parameters.flag(hideEmpty, false);
