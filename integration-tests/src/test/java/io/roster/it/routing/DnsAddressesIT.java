@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -126,6 +127,16 @@ class DnsAddressesIT {
 
             await().atMost(Timeouts.EVENT)
                     .untilAsserted(() -> assertThat(sockets()).hasSize((1 + 3) * socketsOfOne));
+        }
+    }
+
+    @Test
+    void anAddressKeepsItsSocketsWhenLaterOnesExceedTheLimit() throws Exception {
+        try (RosterProcess server = start(true)) {
+            run("sh", "-ec", "for i in $(seq 100); do ip address add 198.51.100.$i/32 dev lo; done");
+            server.awaitLine(line -> line.contains("DNS has no UDP socket for 39 addresses"));
+
+            assertThat(responder("192.0.2.1")).isEqualTo("192.0.2.1");
         }
     }
 

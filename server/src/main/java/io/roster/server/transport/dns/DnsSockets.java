@@ -98,10 +98,11 @@ final class DnsSockets {
             return;
         }
         try {
-            // Each container can add a link-local address, so those come last.
+            // Each container can add a link-local address, so those come last. Otherwise an address keeps its sockets.
             follow(NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
-                    .sorted(Comparator.comparing(InetAddress::isLinkLocalAddress))
+                    .sorted(Comparator.comparing(InetAddress::isLinkLocalAddress)
+                            .thenComparing(each -> !ofInterfaces.containsKey(each.getHostAddress())))
                     .toList());
         } catch (SocketException failure) {
             log.warn("DNS cannot list the addresses of this machine: {}", failure.toString());
