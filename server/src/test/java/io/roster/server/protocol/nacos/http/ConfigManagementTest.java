@@ -213,7 +213,7 @@ class ConfigManagementTest {
         publish(VERSION_1, "order-api", "1&tenant=patterns");
         publish(VERSION_1, "bill-api", "1&tenant=patterns");
 
-        assertThat(ConfigArchive.read(server.bytes(path + "tenant=patterns&dataId=order*"))
+        assertThat(ConfigArchive.read(server.bytes(path + "tenant=patterns&dataId=order*&group=*"))
                         .items())
                 .extracting(ConfigArchive.Item::dataId)
                 .containsExactly("order-api");

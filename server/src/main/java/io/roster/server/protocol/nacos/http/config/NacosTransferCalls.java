@@ -125,11 +125,12 @@ final class NacosTransferCalls {
         } else {
             String namespace = reader.namespace(parameters);
             String group = FormReader.configGroup(parameters);
+            NamePattern groups = NamePattern.of("group", group.isEmpty() ? "*" : group);
             NamePattern dataId = NamePattern.of("dataId", parameters.text("dataId", "*"));
             String app = parameters.text("appName", "");
             permissions
                     .readable(exchange.caller(), namespace, exchange.action())
-                    .filter(entry -> group.isEmpty() || group.equals(entry.key().group()))
+                    .filter(entry -> groups.matches(entry.key().group()))
                     .filter(entry -> dataId.matches(entry.key().dataId()))
                     .filter(entry -> app.isEmpty()
                             || (entry.current() != null
