@@ -53,11 +53,11 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
     private static final int SHOWN_PAUSES = 4;
 
     final NacosHttp http;
-    final InstanceKinds kinds;
+    final PersistenceCheck kinds;
 
     NacosRequests(NacosHttp http) {
         this.http = http;
-        this.kinds = new InstanceKinds(http);
+        this.kinds = new PersistenceCheck(http);
     }
 
     @Override
@@ -144,7 +144,7 @@ abstract class NacosRequests implements SourceReader, SourceWriter {
                 NacosHttp.json(instance.metadata()));
     }
 
-    /** Its kind may be wrong; see {@link InstanceKinds}. */
+    /** Its kind may be wrong; see {@link PersistenceCheck}. */
     static Instance instance(JsonNode host) {
         String cluster = text(host, "clusterName");
         double weight = host.path("weight").asDouble(1);

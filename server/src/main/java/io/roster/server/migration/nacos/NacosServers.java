@@ -33,7 +33,7 @@ final class NacosServers implements ServerReader {
     private static final int MAX_SERVERS = 100;
 
     private final NacosHttp http;
-    private final InstanceKinds kinds;
+    private final PersistenceCheck kinds;
     private final List<HostAndPort> given;
 
     /** Null until they are first needed. */
@@ -49,7 +49,7 @@ final class NacosServers implements ServerReader {
     }
 
     /** @param given the addresses that the operator has named */
-    NacosServers(NacosHttp http, InstanceKinds kinds, List<HostAndPort> given) {
+    NacosServers(NacosHttp http, PersistenceCheck kinds, List<HostAndPort> given) {
         this.http = http;
         this.kinds = kinds;
         this.given = given;

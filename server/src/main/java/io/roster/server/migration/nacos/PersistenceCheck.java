@@ -22,7 +22,7 @@ import java.util.List;
  * create the service as ephemeral from its stored settings, before it has loaded the instances. Their client IDs still
  * tell the truth. So one instance of each service is verified, and all of them if that one's flag is wrong.
  */
-final class InstanceKinds {
+final class PersistenceCheck {
     private static final String PERSISTENT_CLIENT = "#false";
     private static final int MAX_SERVICES = 200_000;
 
@@ -34,7 +34,7 @@ final class InstanceKinds {
 
     private volatile String refusal = "";
 
-    InstanceKinds(NacosHttp http) {
+    PersistenceCheck(NacosHttp http) {
         this.http = http;
     }
 
