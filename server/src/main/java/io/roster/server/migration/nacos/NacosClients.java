@@ -12,6 +12,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Streams;
 import com.google.common.collect.TreeMultimap;
+import com.google.common.primitives.Ints;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
@@ -154,8 +155,12 @@ final class NacosClients implements ClientReader {
                 .toList();
     }
 
+    /** Nacos writes an IPv6 address without brackets. */
     private Remote heartbeatSender(String id) {
-        return new Remote(id, http.server().toString(), id.substring(0, id.indexOf(HEARTBEATS)), "HTTP (1.x)", false);
+        String sent = id.substring(0, id.indexOf(HEARTBEATS));
+        Integer port = Ints.tryParse(sent.substring(sent.lastIndexOf(':') + 1));
+        String address = port == null ? sent : Text.address(Text.host(sent), port);
+        return new Remote(id, http.server().toString(), address, "HTTP (1.x)", false);
     }
 
     /** Gives each instance to the connections from its IP address. Returns a client for each address without one. */

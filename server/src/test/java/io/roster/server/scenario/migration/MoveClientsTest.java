@@ -12,6 +12,7 @@ import io.roster.proto.v1.SendClientsRequest;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.client.NacosPeer;
+import io.roster.server.fixture.migration.SourceProxy;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
 import io.roster.server.fixture.server.Sites;
@@ -114,6 +115,20 @@ class MoveClientsTest extends Sites {
         assertThat(here.roster("migrate", "status"))
                 .contains("CLIENT IN ROSTER", "Next: complete the rollback")
                 .doesNotContain("billing");
+    }
+
+    @Test
+    void theIpv6AddressOfAReplicaIsNoClient() throws Exception {
+        Site there = site("there");
+        Site here = site("here");
+        here.register("orders", Site.instance(1).setIp("fd00::1"));
+        SourceProxy nacos = opened(new SourceProxy(there.port()));
+        nacos.edit((uri, body) -> body.replace("[fd00::1]:1#", "fd00::1:1#"));
+        here.mirror(nacos.address());
+        there.awaitPorts("orders", 1);
+
+        assertThat(clientsOf(there)).contains("fd00::1");
+        assertThat(here.status().getClientsThere()).isZero();
     }
 
     @Test
