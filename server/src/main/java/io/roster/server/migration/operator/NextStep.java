@@ -41,6 +41,10 @@ final class NextStep {
     /** @param last the status on which the decision to finish was based */
     static MoveStatus afterFinish(MoveStatus last, MoveStatus finished) {
         MoveStatus.Builder status = finished.toBuilder();
+        if (CutOver.isRollback(last.getSending())) {
+            // These are about the overrides that stay in Roster, which no application uses any more.
+            status.clearNotes();
+        }
         // The finish has removed the replicas that were kept for a switch.
         last.getNotesList().stream()
                 .filter(each -> !each.getCodedText().getCode().equals(MigrationText.MAY_BE_SWITCHING.name()))
