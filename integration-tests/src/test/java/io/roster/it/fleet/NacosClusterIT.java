@@ -81,7 +81,7 @@ class NacosClusterIT {
             });
             run.enter(Phase.ONLY_NACOS);
             run.step("finish, and stop Roster", () -> {
-                run.migrate("finish");
+                assertThat(run.migrate("finish")).doesNotContain("gets no traffic", "keeps the weight");
                 run.roster.close();
             });
             run.outlastExpiry();
@@ -104,15 +104,27 @@ class NacosClusterIT {
             NacosServer wrong = mislabeling(run.nacos, db);
 
             for (String choice : List.of("ours", "newest")) {
-                wrong.publish(choice, "from Nacos");
+                String withEarlierBeta = choice + "-earlier";
+                String withLaterBeta = choice + "-later";
+                for (String name : List.of(choice, withEarlierBeta, withLaterBeta)) {
+                    wrong.publish(name, "from Nacos");
+                }
+                wrong.publishBeta(withEarlierBeta, "beta of Nacos");
                 // MySQL rounds the times to seconds.
                 Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
-                run.roster.publish(choice, "from Roster");
+                for (String name : List.of(choice, withEarlierBeta, withLaterBeta)) {
+                    run.roster.publish(name, "from Roster");
+                }
+                run.roster.publishBeta(withEarlierBeta, "beta of Roster");
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+                wrong.publishBeta(withLaterBeta, "beta of Nacos");
                 assertThat(run.migrate("check nacos://" + wrong.address() + run.login))
                         .contains(db + ": a server of Nacos lists its persistent instances as ephemeral");
                 run.migrate("start --conflicts " + choice);
                 run.expectAgreement();
                 assertThat(run.roster.outputOf("config get " + choice)).isEqualTo("from Roster");
+                assertThat(run.roster.outputOf("config get " + withLaterBeta)).isEqualTo("from Roster");
+                assertThat(run.roster.betaOf(withEarlierBeta)).contains("beta of Roster");
                 Wait.untilAsserted(
                         "Roster's content",
                         () -> assertThat(wrong.content(choice)).hasValue("from Roster"));

@@ -109,6 +109,21 @@ final class RosterSide implements Side {
                         .formatted(NacosServer.NAMESPACE, dataId, content));
     }
 
+    /** Publishes a gray version as {@link NacosServer#publishBeta} does. */
+    void publishBeta(String dataId, String content) {
+        api.call(
+                "Config/Publish",
+                "{key: {namespace: '%s', dataId: '%s'}, content: '%s', gray: 'beta', rule: {addresses: '127.0.0.99'}}"
+                        .formatted(NacosServer.NAMESPACE, dataId, content));
+    }
+
+    String betaOf(String dataId) {
+        return api.call(
+                        "Config/Get",
+                        "{key: {namespace: '%s', dataId: '%s'}, gray: 'beta'}".formatted(NacosServer.NAMESPACE, dataId))
+                .toString();
+    }
+
     /** The output of a command for the namespace of the tests. */
     String outputOf(String line) throws InterruptedException {
         try (RosterProcess command = command(line + " -n " + NacosServer.NAMESPACE)) {

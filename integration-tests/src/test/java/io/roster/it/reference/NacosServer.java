@@ -193,6 +193,13 @@ public final class NacosServer implements AutoCloseable {
         call("POST", config(dataId) + "&content=" + URLEncoder.encode(content, StandardCharsets.UTF_8));
     }
 
+    /** Publishes a gray version for the clients at 127.0.0.99. */
+    public void publishBeta(String dataId, String content) throws IOException, InterruptedException {
+        String route = config(dataId) + "&content=" + URLEncoder.encode(content, StandardCharsets.UTF_8);
+        HttpResponse<String> response = send(request("POST", route).header("betaIps", "127.0.0.99"));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
     public void delete(String dataId) throws IOException, InterruptedException {
         call("DELETE", config(dataId));
     }
@@ -329,12 +336,16 @@ public final class NacosServer implements AutoCloseable {
     }
 
     private HttpResponse<String> send(String method, String route) throws IOException, InterruptedException {
-        URI uri = URI.create("http://" + address() + "/nacos" + route + "&accessToken=" + token);
-        return http.send(
-                HttpRequest.newBuilder(uri)
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .timeout(Timeouts.EVENT)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return send(request(method, route));
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder request(String method, String route) {
+        return HttpRequest.newBuilder(URI.create("http://" + address() + "/nacos" + route + "&accessToken=" + token))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(Timeouts.EVENT);
     }
 }

@@ -268,8 +268,9 @@ final class NacosConfigs implements ConfigReader {
         if (known == null || known.versionsHash() != versions.hashCode()) {
             Map<String, Long> newest = new HashMap<>();
             for (JsonNode each : latestChanges(row)) {
-                newest.putIfAbsent(
-                        isGray(each) ? text(each, "grayName") : "", change(each).atMs());
+                // Nacos 3 does not list the names of gray versions, and only the beta version is synchronized.
+                String name = text(each, "grayName").isEmpty() ? GrayRule.BETA : text(each, "grayName");
+                newest.putIfAbsent(isGray(each) ? name : "", change(each).atMs());
             }
             known = new Times(versions.hashCode(), Map.copyOf(newest));
             times.put(row, known);
