@@ -6,6 +6,8 @@ import io.roster.client.InstanceList;
 import io.roster.client.RosterClient;
 import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
+import io.roster.spring.internal.imports.ConfigImports;
+import io.roster.spring.internal.imports.ImportedConfig;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

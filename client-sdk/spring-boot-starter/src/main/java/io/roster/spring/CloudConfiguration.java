@@ -3,6 +3,19 @@
 package io.roster.spring;
 
 import io.roster.client.RosterClient;
+import io.roster.spring.internal.discovery.BalancerWarnings;
+import io.roster.spring.internal.discovery.DiscoveryHealth;
+import io.roster.spring.internal.discovery.HeartbeatEvents;
+import io.roster.spring.internal.discovery.RosterDiscoveryClient;
+import io.roster.spring.internal.discovery.RosterReactiveDiscoveryClient;
+import io.roster.spring.internal.discovery.ServiceLists;
+import io.roster.spring.internal.discovery.ServiceNames;
+import io.roster.spring.internal.registration.OwnDescription;
+import io.roster.spring.internal.registration.OwnInstance;
+import io.roster.spring.internal.registration.RegistrationEvents;
+import io.roster.spring.internal.registration.RosterRegistration;
+import io.roster.spring.internal.registration.RosterServiceRegistry;
+import io.roster.spring.internal.setup.RosterProperties;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

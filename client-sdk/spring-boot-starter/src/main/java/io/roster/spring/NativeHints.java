@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring;
 
+import io.roster.spring.internal.refresh.BindingChecks;
+import io.roster.spring.internal.registration.NetworkChoice;
+import io.roster.spring.internal.setup.RosterProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.RuntimeHints;

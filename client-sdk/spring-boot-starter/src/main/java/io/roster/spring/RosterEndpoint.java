@@ -5,6 +5,7 @@ package io.roster.spring;
 import io.roster.client.InstanceList;
 import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
+import io.roster.spring.internal.imports.ImportedConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -58,7 +58,8 @@ final class Starter implements AutoCloseable {
                 .getConstructor(Map.class)
                 .newInstance(values);
         Class<?> binder = classes.loadClass(SPRING + "bind.Binder");
-        Method bind = classes.loadClass("io.roster.spring.RosterProperties").getDeclaredMethod("of", binder);
+        Method bind = classes.loadClass("io.roster.spring.internal.setup.RosterProperties")
+                .getDeclaredMethod("of", binder);
         bind.setAccessible(true);
         Set<String> settings = new TreeSet<>();
         collect(

@@ -56,7 +56,10 @@ class StarterAotIT {
         String classPath = build(boot, "--roster.server=127.0.0.1:1");
         assertThat(SecretServer.allFiles(folder.resolve("resources")))
                 .as("the hints for a native image")
-                .contains("io.roster.spring.RosterProperties$Cache", "io.roster.spring.NetworkChoice", "stopDelay");
+                .contains(
+                        "io.roster.spring.internal.setup.RosterProperties$Cache",
+                        "io.roster.spring.internal.registration.NetworkChoice",
+                        "stopDelay");
 
         try (TestServer server = TestServer.start("--startup-grace=0");
                 RosterClient operator = server.client().build()) {
