@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class Features {
 
     private final ServerBase base;
+    private final boolean acceptsImplicitSubscriptions;
     private final ServerConfig config;
     private final ServerData data;
     private final SharedParts parts;
@@ -80,8 +81,10 @@ final class Features {
             ServerData data,
             PortConfigs ports,
             Supplier<ServerState> state,
-            IntSupplier mainPort)
+            IntSupplier mainPort,
+            boolean acceptsImplicitSubscriptions)
             throws IOException {
+        this.acceptsImplicitSubscriptions = acceptsImplicitSubscriptions;
         this.base = base;
         this.config = base.config();
         this.data = data;
@@ -299,6 +302,10 @@ final class Features {
 
     private Feature nativeProtocol() {
         return NativeFeature.of(
-                base.node(), parts, config.millis(Setting.MAX_GRACE_PERIOD), config.count(Setting.MAX_MESSAGE_BYTES));
+                base.node(),
+                parts,
+                config.millis(Setting.MAX_GRACE_PERIOD),
+                config.count(Setting.MAX_MESSAGE_BYTES),
+                acceptsImplicitSubscriptions);
     }
 }

@@ -30,7 +30,12 @@ public final class NativeFeature {
      * @param maxGracePeriodMs the longest grace period that a client gets
      * @param maxMessageBytes a longer message on a stream is refused
      */
-    public static NativeServices of(RegistryNode node, SharedParts parts, long maxGracePeriodMs, int maxMessageBytes) {
+    public static NativeServices of(
+            RegistryNode node,
+            SharedParts parts,
+            long maxGracePeriodMs,
+            int maxMessageBytes,
+            boolean acceptsImplicitSubscriptions) {
         AuthorizedRegistry commands = parts.commands;
         AccessControl access = parts.access;
         NativeDecoder decoder = parts.decoder;
@@ -68,7 +73,8 @@ public final class NativeFeature {
                 parts.limits.streams(),
                 streams,
                 addresses,
-                maxGracePeriodMs);
+                maxGracePeriodMs,
+                acceptsImplicitSubscriptions);
         ConfigWatchParts watchParts = new ConfigWatchParts(
                 access,
                 node.fanouts(),

@@ -46,7 +46,8 @@ public final class PrivateRegistry implements AutoCloseable {
             base = ServerBase.open(config, resources, ServerGroup.ALONE::log, UnaryOperator.identity());
             ServerData data = ServerData.open(base, ServerGroup.ALONE);
             PortConfigs ports = PortConfigs.of(base);
-            GrpcServices services = new Features(base, ServerGroup.ALONE, data, ports, () -> ServerState.READY, () -> 0)
+            GrpcServices services = new Features(
+                            base, ServerGroup.ALONE, data, ports, () -> ServerState.READY, () -> 0, true)
                     .onGrpcPort(() -> true);
             List<ServerTransportFilter> filters = new ArrayList<>(services.connections());
             filters.add(new OwnConnections());

@@ -52,7 +52,11 @@ public final class RosterServer implements AutoCloseable {
     private volatile boolean isReady;
     private volatile boolean isStopping;
 
-    private RosterServer(ServerConfig config, UnaryOperator<EventLoop> clock, Consumer<Members> afterJoin)
+    private RosterServer(
+            ServerConfig config,
+            UnaryOperator<EventLoop> clock,
+            Consumer<Members> afterJoin,
+            boolean acceptsImplicitSubscriptions)
             throws IOException {
         try {
             ServerBase base = ServerBase.open(config, resources, this::logPeers, clock);
@@ -64,7 +68,8 @@ public final class RosterServer implements AutoCloseable {
             // Restore the registry snapshot first: peers treat the first registrations that they get as complete.
             group.connect(data.saved().isOn());
             PortConfigs portConfigs = PortConfigs.of(base);
-            features = new Features(base, group, data, portConfigs, this::state, this::port);
+            features =
+                    new Features(base, group, data, portConfigs, this::state, this::port, acceptsImplicitSubscriptions);
             // Bind before joining, which can take long, so that a port in use fails the startup at once.
             ports = new ServerPorts(base, portConfigs, features, this::state);
             group.join(data.durable(), ports::acceptHealthChecks);
@@ -205,6 +210,7 @@ public final class RosterServer implements AutoCloseable {
         private final Map<Setting, String> changes = new EnumMap<>(Setting.class);
 
         private Consumer<Members> afterJoin = members -> {};
+        private boolean acceptsImplicitSubscriptions = true;
 
         private Builder() {}
 
@@ -227,6 +233,12 @@ public final class RosterServer implements AutoCloseable {
             return this;
         }
 
+        /** Makes the SDK ask the server each time that it chooses an instance, so that it sees each change at once. */
+        public Builder withoutImplicitSubscriptions() {
+            acceptsImplicitSubscriptions = false;
+            return this;
+        }
+
         /** Sets the main port. With 0, both ports are any free ports. */
         public Builder port(int port) {
             return set(Setting.PORT, port);
@@ -244,7 +256,7 @@ public final class RosterServer implements AutoCloseable {
 
         /** Starts the server for a test with a manual clock: {@code clock} wraps each loop of the registry. */
         RosterServer start(UnaryOperator<EventLoop> clock) throws IOException {
-            return new RosterServer(config.with(changes), clock, afterJoin);
+            return new RosterServer(config.with(changes), clock, afterJoin, acceptsImplicitSubscriptions);
         }
     }
 }

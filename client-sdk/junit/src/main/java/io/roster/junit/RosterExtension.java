@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * field, one server serves all tests of the class. In an instance field, each test gets its own server. The data is in
  * a temporary directory, which is deleted when the server stops. Thread-safe.
  *
- * <p>Startup grace and self-preservation are off, so that they do not delay removals. Unless the system property
+ * <p>Startup grace and self-preservation are off, so that they do not delay removals, and the SDK asks the server
+ * each time that it chooses an instance. So a test sees each change at once. Unless the system property
  * {@code roster.cache.enabled} is set, the extension sets it to false, which turns off the starter's local cache.
  *
  * <pre><code>

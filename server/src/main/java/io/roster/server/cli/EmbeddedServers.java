@@ -22,10 +22,10 @@ public final class EmbeddedServers implements Function<Map<String, String>, Auto
         Logging.startEmbedded();
     }
 
-    /** Starts a server with these settings, by their keys. */
+    /** Starts a server with these settings, by their keys. It serves tests, which expect to see each change at once. */
     @Override
     public AutoCloseable apply(Map<String, String> settings) {
-        RosterServer.Builder server = RosterServer.builder();
+        RosterServer.Builder server = RosterServer.builder().withoutImplicitSubscriptions();
         settings.forEach((key, value) -> server.set(setting(key), value));
         try {
             return server.start();

@@ -30,6 +30,7 @@ import io.roster.server.transport.grpc.StreamLimits;
  * @param limits the limits of the streams of all protocols
  * @param streams the open streams of this protocol
  * @param maxGracePeriodMs the longest grace period that a client gets
+ * @param acceptsImplicitSubscriptions whether the SDK may choose instances from memory
  */
 public record ConnectParts(
         Registry registry,
@@ -49,7 +50,8 @@ public record ConnectParts(
         StreamLimits limits,
         OpenStreams streams,
         ServerAddresses addresses,
-        long maxGracePeriodMs) {
+        long maxGracePeriodMs,
+        boolean acceptsImplicitSubscriptions) {
 
     /** Converts the {@code have} of a request to the argument of {@link Outbox#subscribe}. */
     long have(boolean isPresent, Have have) {

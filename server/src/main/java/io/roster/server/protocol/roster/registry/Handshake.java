@@ -306,7 +306,7 @@ final class Handshake {
                 .setProtocolVersion(PROTOCOL_VERSION)
                 .setServerVersion(identity.version())
                 .setGracePeriodMs(gracePeriodMs)
-                .setAcceptsImplicitSubscriptions(true)
+                .setAcceptsImplicitSubscriptions(parts.acceptsImplicitSubscriptions())
                 .addAllServers(parts.addresses().listForClient(out.port()));
     }
 }

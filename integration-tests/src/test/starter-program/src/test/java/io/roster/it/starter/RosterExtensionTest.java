@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.starter;
 
+import java.util.stream.Stream;
+import io.roster.client.Instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,15 +29,37 @@ class RosterExtensionTest {
     @RepeatedTest(3)
     void eachTestHasAnEmptyServer() {
         ports.add(roster.port());
-        try (RosterClient client = RosterClient.builder()
-                .servers(roster.address())
-                .timeout(Duration.ofMinutes(1))
-                .build()) {
+        try (RosterClient client = connect()) {
             assertThat(client.configs().get("app.yaml")).isEmpty();
 
             client.configs().publish("app.yaml", "a: 1");
 
             assertThat(client.configs().get("app.yaml")).isPresent();
+        }
+    }
+
+    @Test
+    void aConsumerSeesEachChangeAtOnce() {
+        try (RosterClient provider = connect();
+                RosterClient consumer = connect()) {
+            provider.registerInstance("orders", "127.0.0.1", 2);
+            for (int round = 0; round < 100; round++) {
+                for (boolean isEnabled : List.of(true, false)) {
+                    provider.registerInstance("orders", Instance.builder("127.0.0.1", 1).enabled(isEnabled).build());
+
+                    assertThat(choose(consumer, 2).contains(1)).isEqualTo(isEnabled);
+                }
+            }
+        }
+    }
+
+    @Test
+    void theSharesOfWeightsAreExact() {
+        try (RosterClient client = connect()) {
+            client.registerInstance("orders", Instance.builder("127.0.0.1", 1).weight(3).build());
+            client.registerInstance("orders", "127.0.0.1", 2);
+
+            assertThat(choose(client, 400)).filteredOn(port -> port == 1).hasSize(300);
         }
     }
 
@@ -48,5 +72,13 @@ class RosterExtensionTest {
     static void allServersHaveEnded() {
         assertThat(ports).hasSize(3).allSatisfy(port -> assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
                 .isInstanceOf(ConnectException.class));
+    }
+
+    private RosterClient connect() {
+        return RosterClient.builder().servers(roster.address()).timeout(Duration.ofMinutes(1)).build();
+    }
+
+    private static List<Integer> choose(RosterClient consumer, int times) {
+        return Stream.generate(() -> consumer.selectOneHealthyInstance("orders").orElseThrow().port()).limit(times).toList();
     }
 }
