@@ -126,7 +126,7 @@ class StarterSwitchIT {
                 publish(operator, "spring.application.name: renamed");
                 await().atMost(Timeouts.PROCESS)
                         .untilAsserted(() -> assertThat(plain.output())
-                                .anyMatch(line -> line.contains("needs a restart for spring.application.name")));
+                                .anyMatch(line -> line.contains("may need a restart for spring.application.name")));
             }
         }
     }

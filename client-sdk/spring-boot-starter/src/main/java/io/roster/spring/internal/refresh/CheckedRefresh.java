@@ -157,7 +157,7 @@ public final class CheckedRefresh implements Refresher {
     private void applyDespite(Throwable failure, RefreshAttempt started, ConfigImports imports) {
         if (loggedOrigins.add(origin(failure))) {
             log.warn(
-                    "a refresh fails with the previous values too, so the changed keys need a restart: {}, at {}",
+                    "a refresh fails with the previous values too, so the changed keys may need a restart: {}, at {}",
                     imports.reason(failure),
                     origin(failure));
         }

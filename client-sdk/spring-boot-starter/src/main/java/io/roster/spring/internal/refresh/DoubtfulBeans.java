@@ -32,6 +32,11 @@ public final class DoubtfulBeans {
         }
     }
 
+    /** The packages of the application's main class, and those that it has declared for auto-configuration. */
+    public List<String> ownPackages() {
+        return List.copyOf(ownPackages);
+    }
+
     public boolean includes(ConfigurationPropertiesBean bean) {
         return isOfLibrary(bean)
                 || bean.getInstance() instanceof Lifecycle

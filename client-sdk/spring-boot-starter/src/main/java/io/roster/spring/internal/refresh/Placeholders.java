@@ -26,7 +26,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * The placeholders in the annotations of one bean, which Spring resolves when it creates the bean.
  *
- * @param texts the attributes that have placeholders
+ * @param texts the attributes that have placeholders or expressions
  * @param values the fields and parameters with {@code @Value}, and their texts
  */
 public record Placeholders(Set<String> texts, Map<DependencyDescriptor, String> values) {
@@ -84,7 +84,7 @@ public record Placeholders(Set<String> texts, Map<DependencyDescriptor, String> 
                 .flatMap(annotation -> annotation.asMap(MergedAnnotation.Adapt.CLASS_TO_STRING).values().stream())
                 .flatMap(value -> value instanceof String[] several ? Stream.of(several) : Stream.of(value))
                 .forEach(value -> {
-                    if (value instanceof String text && text.contains("${")) {
+                    if (value instanceof String text && (text.contains("${") || text.contains("#{"))) {
                         texts.add(text);
                     }
                 });

@@ -176,7 +176,7 @@ public final class ConfigWatcher implements ImportWatcher, AutoCloseable {
         String change = revision == 0 ? "was removed" : "changed to revision " + revision;
         if (!unused.needRestart().isEmpty()) {
             log.warn(
-                    "{} {}, but the application needs a restart for {}",
+                    "{} {}, but the application may need a restart for {}",
                     imported,
                     change,
                     String.join(", ", unused.needRestart()));

@@ -36,6 +36,15 @@ final class StartupUses {
             "spring.cloud.gateway.server.webmvc.routes",
             "spring.config"));
 
+    /**
+     * The names of Spring Cloud Gateway before Spring Boot 3.5. A later gateway copies them to the new names only at its
+     * start, so they count only if its properties bean has this prefix.
+     */
+    private static final String FORMER_GATEWAY = "spring.cloud.gateway";
+
+    private static final Set<ConfigurationPropertyName> PROVEN_OF_FORMER_GATEWAY =
+            PropertyValues.namesOfKeys(List.of(FORMER_GATEWAY + ".default-filters", FORMER_GATEWAY + ".routes"));
+
     /** Those that certainly keep their values. */
     private final Set<ConfigurationPropertyName> fixed = new HashSet<>();
 
@@ -74,12 +83,16 @@ final class StartupUses {
         Set<ConfigurationPropertyName> read = new HashSet<>(startup.reads().names());
         texts.forEach(text -> read.removeAll(atStart.text(text).origins()));
         doubtful.addAll(read);
-        doubtful.addAll(CopiedValues.of(factory));
         fixed.addAll(refresher.leftovers());
         DoubtfulBeans inDoubt = new DoubtfulBeans(factory, startup);
+        doubtful.addAll(CopiedValues.of(factory, inDoubt.ownPackages(), texts));
         for (ConfigurationPropertiesBean bean : refresher.beans()) {
             if (!refresher.rebinds(bean)) {
                 fixed.addAll(PropertiesBeans.names(bean));
+            }
+            if (bean.getName().equals("gatewayProperties")
+                    && bean.getAnnotation().prefix().equals(FORMER_GATEWAY)) {
+                refreshable.addAll(PROVEN_OF_FORMER_GATEWAY);
             }
             if (inDoubt.includes(bean)) {
                 doubtful.addAll(PropertiesBeans.names(bean));

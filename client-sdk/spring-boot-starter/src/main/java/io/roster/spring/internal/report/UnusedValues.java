@@ -33,8 +33,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Finds the keys of each import whose values the application does not use: it needs a restart for them, or another
- * source overrides them. A restart is needed until the value is that of the start again. One thread at a time.
+ * Finds the keys of each import whose values the application may not use: it may need a restart for them, or another
+ * source overrides them. The former is reported until the value is that of the start again. One thread at a time.
  */
 final class UnusedValues {
     private static final Logger log = LoggerFactory.getLogger(UnusedValues.class);
@@ -156,8 +156,7 @@ final class UnusedValues {
             return outdated::contains;
         } catch (RuntimeException | LinkageError failure) {
             log.warn(
-                    "cannot determine which changed properties need a restart, so all of them are"
-                            + " reported as needing one: {}",
+                    "cannot determine which changed properties need a restart, so all of them may" + " need one: {}",
                     ConfigImports.withoutMessage(failure));
             return name -> true;
         }

@@ -274,7 +274,7 @@ class RebindingTest extends ReportingTests {
     private ConfigurableApplicationContext start(Class<?> beans, String name, String content) {
         operator.configs().publish(name, content);
         return application(ImportsTest.Application.class, beans)
-                .properties("roster.config.refreshable=free")
+                .properties("roster.config.refreshable=free, pay.keys")
                 .run("--spring.config.import=roster:" + name);
     }
 

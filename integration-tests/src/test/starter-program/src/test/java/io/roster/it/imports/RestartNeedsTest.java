@@ -116,7 +116,7 @@ class RestartNeedsTest extends ReportingTests {
 
             publish(name, "shop: {max-size: 2, limit: 3}", "shop.max-size");
             assertThat(output)
-                    .contains("to revision " + revision + ", but the application needs a restart for shop.max-size")
+                    .contains("to revision " + revision + ", but the application may need a restart for shop.max-size")
                     .doesNotContainPattern("applied revision \\d+ of \\S*record.yaml");
             publishRejected(name, "shop: {max-size: x, limit: 3}");
             publish(name, "shop: {max-size: 2, limit: 3}", "shop.max-size");
@@ -273,6 +273,7 @@ class RestartNeedsTest extends ReportingTests {
                     "{shop: {banner: b, limit: 2, tags.a: b}, client.url: b, warm.up: b}",
                     "client.url",
                     "shop.banner",
+                    "shop.limit",
                     "shop.tags.a",
                     "warm.up");
 
