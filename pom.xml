@@ -731,6 +731,7 @@ SPDX-License-Identifier: Apache-2.0
         <module>client-sdk/junit</module>
         <module>server/release</module>
         <module>server/docs/tutorial</module>
+        <module>integration-tests/src/test/starter-program/3.2</module>
         <module>integration-tests/src/test/starter-program/3</module>
         <module>integration-tests/src/test/starter-program/4</module>
         <module>integration-tests/src/test/sdk-program/oldest-grpc</module>
@@ -754,6 +755,7 @@ SPDX-License-Identifier: Apache-2.0
         <module>client-sdk/shaded</module>
         <module>client-sdk/spring-boot-starter</module>
         <module>client-sdk/junit</module>
+        <module>integration-tests/src/test/starter-program/3.2</module>
         <module>integration-tests/src/test/starter-program/3</module>
         <module>integration-tests/src/test/starter-program/4</module>
       </modules>

@@ -20,10 +20,11 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <docs.skip>false</docs.skip>
-    <!-- The application brings its own Spring, so all of it is provided. -->
-    <boot.version>3.5.16</boot.version>
+    <!-- The application brings its own Spring, so all of it is provided. It is compiled against the oldest
+         supported version, so that it uses nothing that an application may lack. -->
+    <boot.version>3.2.0</boot.version>
     <boot4.version>4.2.0</boot4.version>
-    <cloud.version>4.3.0</cloud.version>
+    <cloud.version>4.1.0</cloud.version>
   </properties>
 
   <dependencyManagement>

@@ -15,6 +15,7 @@ import io.roster.spring.internal.registration.OwnInstance;
 import io.roster.spring.internal.registration.RegistrationEvents;
 import io.roster.spring.internal.registration.RosterRegistration;
 import io.roster.spring.internal.registration.RosterServiceRegistry;
+import io.roster.spring.internal.registration.SecondRegistry;
 import io.roster.spring.internal.setup.RosterProperties;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,7 +31,6 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 
 /** The beans for Spring Cloud's discovery and registration. */
 @Configuration(proxyBeanMethods = false)
@@ -38,21 +38,22 @@ import org.springframework.context.annotation.Fallback;
 @ConditionalOnProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
 final class CloudConfiguration {
 
-    /** Spring Cloud needs exactly one bean of this type and of the next two, so those of a second registry win. */
     @Bean
-    @Fallback
+    static SecondRegistry rosterSecondRegistry() {
+        return new SecondRegistry();
+    }
+
+    @Bean
     RosterRegistration rosterRegistration(OwnDescription own) {
         return new RosterRegistration(own);
     }
 
     @Bean
-    @Fallback
     RosterServiceRegistry rosterServiceRegistry(RosterClient client, RosterProperties properties, OwnInstance own) {
         return new RosterServiceRegistry(client, properties, own);
     }
 
     @Bean
-    @Fallback
     RegistrationEvents rosterRegistrationEvents(
             RosterRegistration registration,
             ApplicationEventPublisher publisher,

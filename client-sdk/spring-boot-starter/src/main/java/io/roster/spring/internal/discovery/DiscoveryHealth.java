@@ -36,13 +36,7 @@ public final class DiscoveryHealth implements BeanPostProcessor, ApplicationList
             return bean;
         }
         return new DiscoveryClientHealthIndicator(
-                new ObjectProvider<>() {
-                    @Override
-                    public DiscoveryClient getObject() {
-                        return withoutWaiting(beans.getBean(DiscoveryClient.class));
-                    }
-                },
-                beans.getBean(DiscoveryClientHealthIndicatorProperties.class));
+                new ProbedClient(beans), beans.getBean(DiscoveryClientHealthIndicatorProperties.class));
     }
 
     /** The indicator begins to list the services after this event. */
@@ -61,6 +55,30 @@ public final class DiscoveryHealth implements BeanPostProcessor, ApplicationList
                     .toList()));
         }
         return client instanceof RosterDiscoveryClient roster ? new Probed(roster) : client;
+    }
+
+    /** Before Spring Boot 3.4, the interface has no default for any of these methods. */
+    private record ProbedClient(BeanFactory beans) implements ObjectProvider<DiscoveryClient> {
+
+        @Override
+        public DiscoveryClient getObject() {
+            return withoutWaiting(beans.getBean(DiscoveryClient.class));
+        }
+
+        @Override
+        public DiscoveryClient getObject(Object... arguments) {
+            return getObject();
+        }
+
+        @Override
+        public DiscoveryClient getIfAvailable() {
+            return getObject();
+        }
+
+        @Override
+        public DiscoveryClient getIfUnique() {
+            return getObject();
+        }
     }
 
     private record Probed(RosterDiscoveryClient client) implements DiscoveryClient {

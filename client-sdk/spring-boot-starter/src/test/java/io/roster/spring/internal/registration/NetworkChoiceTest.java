@@ -8,11 +8,12 @@ import io.roster.client.internal.session.OwnAddress.Candidate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.mock.env.MockEnvironment;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 class NetworkChoiceTest {
 
@@ -29,7 +30,7 @@ class NetworkChoiceTest {
     })
     void springCloudsPropertiesChooseTheAddress(String property, String value, String expected) throws IOException {
         NetworkChoice choice = NetworkChoice.of(
-                Binder.get(new MockEnvironment().withProperty("spring.cloud.inetutils." + property, value)));
+                new Binder(new MapConfigurationPropertySource(Map.of("spring.cloud.inetutils." + property, value))));
 
         assertThat(choice.choose(List.of(
                         candidate("lo", "127.0.0.1"),

@@ -75,7 +75,9 @@ class MutualTlsTest {
             assertThat(limit(context)).isEqualTo(1);
 
             Files.writeString(mounted.resolve("tls.key"), "half written");
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("the previous certificates"));
+            // Spring Boot 3.2.0 reads the files itself, and never passes the broken bundle on.
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(output).containsAnyOf("the previous certificates", "SSL reload error"));
 
             install("second", mounted);
             first.afterAll(owner);

@@ -118,6 +118,15 @@ class UnrefreshableBeansTest extends ReportingTests {
                     public Object getTarget() {
                         return pool;
                     }
+
+                    /** Spring Boot 3.2 has no default for this method and the next. */
+                    @Override
+                    public boolean isStatic() {
+                        return false;
+                    }
+
+                    @Override
+                    public void releaseTarget(Object target) {}
                 });
                 return proxies.getProxy();
             }
