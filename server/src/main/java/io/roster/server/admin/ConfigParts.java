@@ -24,6 +24,7 @@ import io.roster.server.admin.configs.DeliveryCall;
 import io.roster.server.admin.configs.ImportCall;
 import io.roster.server.admin.configs.ImportQueue;
 import io.roster.server.admin.configs.KeysOfMembers;
+import io.roster.server.admin.configs.ListenerCountsCall;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
 import io.roster.server.admin.configs.ListenersCall;
@@ -172,6 +173,8 @@ public final class ConfigParts {
                 new ConfigWriteCalls(permissions, publisher, checks, decoder)::addTo,
                 new DeliveryCall(store, permissions, access, searches, listeners, listenerInstances, decoder)::addTo,
                 new ListenersCall(store, permissions, access, clusterListeners, listenerInstances, searches, decoder)
+                        ::addTo,
+                new ListenerCountsCall(store, permissions, listeningClients, others, hasAllClients, searches, decoder)
                         ::addTo,
                 new WriteWarningsCall(store, permissions, rejected, searches, decoder)::addTo,
                 new ConfigListCalls(store, permissions, contentReads, searches)::addTo,

@@ -185,6 +185,7 @@ class RoutePermissionsTest {
             "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources",
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
+            "roster.v1.Config/CountListeners",
             "roster.v1.Config/Export",
             "roster.v1.Config/List",
             "roster.v1.Config/ListDeleted",
