@@ -40,7 +40,7 @@ class OutdatedApplicationIT {
     @ValueSource(booleans = {true, false})
     void itsInstanceIsNamedUntilItRestarts(boolean hasStableVersion) throws Exception {
         String problem = "orders at 127.0.0.1:" + port
-                + " runs with outdated values of app.yaml until it restarts: server.servlet.context-path";
+                + " may need a restart to use the current values of app.yaml: server.servlet.context-path";
         TestServer server = startServer();
         // A process starts with the canary only if its application takes part already.
         try (RosterClient first = server.client().app("orders").build()) {

@@ -50,7 +50,7 @@ public enum RolloutText implements Template {
     AWAITS_RECONNECT("a client has {0} to reconnect before it counts as crashed, and no more are chosen meanwhile"),
     UNTESTED_FIRST("{0}; {1}"),
     START_UNTESTED(
-            "some values were not tested, because they need a restart and no client of {0} has started with them"),
+            "some values were not tested, because they may need a restart and no client of {0} has started with them"),
     PARTLY_UNTESTED("some values were not tested"),
     SECRETS_UNTESTED("the sealed values were not tested, because clients of {0} got only ciphertext"),
     VALUE_OVERRIDDEN("the value of {0} was not tested in {1}, because {2} overrides it"),
@@ -60,7 +60,7 @@ public enum RolloutText implements Template {
     NONE_CHOSEN("no client of {0} can be chosen"),
     APPLICATION_OF_USER("the unnamed application of user {0}"),
     MORE_APPLICATIONS("{0} and {1} more"),
-    CANARY_MUST_RESTART("needs a restart to test the new values; restart it gracefully to continue"),
+    CANARY_MUST_RESTART("may need a restart to use the new values; restart it gracefully to test them"),
     CANARY_STOPPED_STARTING("exited while it was starting with the content"),
     CANARY_NOT_BACK("has stopped listening without a graceful shutdown and has not reconnected"),
     CANARY_NOT_LISTENING("read the content at startup, but does not listen for changes"),

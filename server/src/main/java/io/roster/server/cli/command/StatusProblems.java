@@ -107,7 +107,8 @@ final class StatusProblems {
     private static void addOutdated(Table table, OutdatedClientList outdated) {
         OutdatedText.problems(outdated).forEach(line -> table.row("Problem", line));
         if (outdated.getTotal() > 0) {
-            table.row("Remedy", "restart each outdated client, or drain its instance until you can");
+            table.row(
+                    "Remedy", "if a client still uses earlier values, restart it, or drain its instance until you can");
         }
     }
 

@@ -165,9 +165,10 @@ class ApplicationRulesTest {
         start(STEPS);
 
         assertThat(site.end(Outcome.Kind.PROMOTED))
-                .startsWith("some values were not tested, because they need a restart and no client of web, report has"
-                        + " started with them; the sealed values were not tested, because clients of report got only"
-                        + " ciphertext; 4 of 4");
+                .startsWith(
+                        "some values were not tested, because they may need a restart and no client of web, report has"
+                                + " started with them; the sealed values were not tested, because clients of report got only"
+                                + " ciphertext; 4 of 4");
     }
 
     @ParameterizedTest
@@ -195,7 +196,7 @@ class ApplicationRulesTest {
         site.advance(120_000);
         SimulatedClient chosen = site.reached().get(0);
         assertThat(site.rollout().progress().step()).isZero();
-        assertThat(site.reason).startsWith("web at " + chosen.address + ":80").contains("needs a restart");
+        assertThat(site.reason).startsWith("web at " + chosen.address + ":80").contains("may need a restart");
 
         site.stop(chosen, End.ORDERLY);
         site.advance(5_000);

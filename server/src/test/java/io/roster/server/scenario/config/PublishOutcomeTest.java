@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpServer;
 import io.roster.proto.v1.ConfigDelivery;
+import io.roster.proto.v1.CountConfigListenersRequest;
 import io.roster.proto.v1.GetConfigDeliveryRequest;
 import io.roster.proto.v1.GrayRule;
 import io.roster.server.cli.command.ClientCommands;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +80,25 @@ class PublishOutcomeTest extends Sites {
     }
 
     @Test
+    void oneCallCountsTheListenersOfSeveralConfigurationsByTheirStates() throws IOException {
+        Site site = site("site");
+        site.inherit("test", "public");
+        CountConfigListenersRequest.Builder request = CountConfigListenersRequest.newBuilder();
+        for (String name : List.of("bad", "good", "restart", "unread")) {
+            site.publish(name, name);
+            request.addKeysBuilder().setDataId(name);
+        }
+        listen(site, "bad", "good", "test/good", "restart");
+
+        Site.eventually(() -> assertThat(
+                        site.configs().countListeners(request.build()).getConfigsList())
+                .map(each -> List.of(each.getRejected(), each.getApplied(), each.getNeedsRestart(), each.getBehind()))
+                .containsExactly(List.of(1, 0, 0, 0), List.of(0, 2, 0, 0), List.of(0, 0, 1, 0), List.of(0, 0, 0, 0)));
+        request.addAllKeys(Collections.nCopies(997, request.getKeys(0)));
+        assertThatThrownBy(() -> site.configs().countListeners(request.build())).hasMessageContaining("keys: 1001");
+    }
+
+    @Test
     void putRollbackAndDeleteWaitForTheListeners() throws IOException {
         Site site = site("site");
         assertThat(put(site, 0, "db", "first", WAIT)).contains("db: no listener gets it.");
@@ -91,7 +112,7 @@ class PublishOutcomeTest extends Sites {
                 .satisfiesExactly(
                         published -> assertThat(published).startsWith("{\"revision\":\"4\""),
                         summary -> assertThat(summary).contains("\"rejected\":2", "pool is too large"));
-        assertThat(put(site, 0, "db", "restart", WAIT)).contains("2 listeners: 2 waiting for a restart.");
+        assertThat(put(site, 0, "db", "restart", WAIT)).contains("2 listeners: 2 may need a restart.");
         assertThat(run(site, 0, "config rollback db 2" + WAIT)).contains("2 applied");
         assertThat(run(site, 0, "config delete db" + WAIT)).contains("2 delivered without a report");
         assertThatThrownBy(() -> put(site, 2, "db", "good", " --wait --timeout=0"))

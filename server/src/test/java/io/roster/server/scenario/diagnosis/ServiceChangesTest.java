@@ -198,10 +198,10 @@ class ServiceChangesTest extends Sites {
 
         Path content = Files.writeString(folder.resolve("content"), "restart");
         assertThat(asked.roster("config", "put", "db", content.toString(), "--wait", "--timeout=300"))
-                .contains("Waiting for a restart: shop at 127.0.0.9:80");
+                .contains("May need a restart: shop at 127.0.0.9:80");
         assertThat(asked.roster("config", "listeners", "db")).containsPattern("127.0.0.9:80 +shop");
         assertThat(changes(asked, "orders"))
-                .containsPattern("127.0.0.9:80 +shop .*needs a restart: pool")
+                .containsPattern("127.0.0.9:80 +shop .*may need a restart: pool")
                 .containsOnlyOnce("1 added");
         assertThat(reached(asked, change())).containsExactly("orders 1", "others 0");
         Files.writeString(content, "bad");

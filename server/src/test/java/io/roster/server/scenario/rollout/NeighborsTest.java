@@ -41,8 +41,8 @@ class NeighborsTest extends Sites {
 
         assertNamed(site, HOST + ":9090");
         assertThat(reached(site)).containsExactly("report");
-        assertThat(site.roster("changes", "--service=report")).contains("needs a restart");
-        assertThat(site.roster("changes", "--service=checkout")).doesNotContain("needs a restart", "a: published");
+        assertThat(site.roster("changes", "--service=report")).contains("may need a restart");
+        assertThat(site.roster("changes", "--service=checkout")).doesNotContain("may need a restart", "a: published");
         assertThat(rollOut(site)).isEqualTo(HOST + ":9090");
         assertThat(observe(site).listeners().get(0).instances()).hasSize(1);
     }
@@ -56,7 +56,7 @@ class NeighborsTest extends Sites {
 
         assertNamed(site, HOST);
         assertThat(reached(site)).isEmpty();
-        assertThat(site.roster("changes", "--service=checkout")).doesNotContain("needs a restart");
+        assertThat(site.roster("changes", "--service=checkout")).doesNotContain("may need a restart");
     }
 
     @Test
@@ -65,7 +65,7 @@ class NeighborsTest extends Sites {
         listen(site);
         ask(neighbor(site), "registerInstance", HOST, 8080);
         assertNamed(site, HOST + ":8080");
-        assertThat(site.roster("changes", "--service=checkout")).contains("needs a restart");
+        assertThat(site.roster("changes", "--service=checkout")).contains("may need a restart");
 
         ask(neighbor(site), "registerInstance", HOST, 8081);
 
@@ -122,7 +122,7 @@ class NeighborsTest extends Sites {
     }
 
     private static void assertNamed(Site site, String address) {
-        assertThat(site.roster("status")).contains(address + " runs with outdated values");
+        assertThat(site.roster("status")).contains(address + " may need a restart");
     }
 
     private static List<String> reached(Site site) {

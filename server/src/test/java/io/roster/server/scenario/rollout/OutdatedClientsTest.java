@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("commands")
 class OutdatedClientsTest extends Sites {
 
-    private static final String PROBLEM = "127.0.0.1 runs with outdated values of a until it restarts: path";
+    private static final String PROBLEM = "127.0.0.1 may need a restart to use the current values of a: path";
 
     private final ShiftedClocks clocks = new ShiftedClocks();
 
@@ -52,13 +52,13 @@ class OutdatedClientsTest extends Sites {
         assertThat(outcome(site)).containsExactly(Cause.CAUSE_PENDING);
         needsRestart(site, watch, revision);
 
-        assertThat(printed.join()).contains(PROBLEM, "Restart each outdated client");
+        assertThat(printed.join()).contains(PROBLEM, "If a client still uses earlier values, restart it");
         assertThat(site.roster("status")).contains(PROBLEM);
         site.configs().acknowledge(watch.report(revision, "no number"));
         assertThat(outcome(site)).containsExactly(Cause.CAUSE_REJECTED);
         site.configs().acknowledge(watch.report(revision, ""));
         assertThat(outcome(site)).isEmpty();
-        assertThat(site.roster("status")).doesNotContain("outdated");
+        assertThat(site.roster("status")).doesNotContain("may need a restart");
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class DeliveryText {
             lines.add("  " + unnamed + " rejected for other reasons, or in namespaces where you may not write");
         }
         if (summary.getRestartNamesCount() > 0) {
-            lines.add("  Waiting for a restart: "
+            lines.add("  May need a restart: "
                     + ListenerText.names(summary.getRestartNamesList(), summary.getNeedsRestart()));
         }
         for (ConfigDelivery.OverriddenProperty each : summary.getOverriddenPropertiesList()) {
@@ -64,7 +64,7 @@ public final class DeliveryText {
         List<String> parts = new ArrayList<>();
         add(parts, summary.getRejected(), "rejected");
         add(parts, summary.getApplied(), "applied");
-        add(parts, summary.getNeedsRestart(), "waiting for a restart");
+        add(parts, summary.getNeedsRestart(), "may need a restart");
         add(parts, summary.getDelivered(), "delivered without a report");
         add(parts, summary.getPending(), "pending");
         int recipients = recipients(summary);

@@ -18,7 +18,7 @@ public final class ListenerText {
             case STATE_BEHIND -> "behind";
             case STATE_DELIVERED -> "delivered";
             case STATE_APPLIED -> "applied";
-            case STATE_NEEDS_RESTART -> "needs a restart: " + String.join(", ", listener.getRestartPropertiesList());
+            case STATE_NEEDS_RESTART -> "may need a restart: " + String.join(", ", listener.getRestartPropertiesList());
             case STATE_REJECTED -> "rejected: " + listener.getError();
             case STATE_UNSPECIFIED, UNRECOGNIZED -> listener.getCurrent() ? "delivered" : "behind";
         };

@@ -36,7 +36,7 @@ public final class OutdatedText {
         String config = DeliveryText.name(client.getConfig());
         return switch (client.getCause()) {
             case CAUSE_NEEDS_RESTART ->
-                process + " runs with outdated values of " + config + " until it restarts: "
+                process + " may need a restart to use the current values of " + config + ": "
                         + String.join(", ", client.getRestartPropertiesList());
             case CAUSE_ROLLED_BACK -> process + " still has the rolled back content of " + config;
             case CAUSE_REJECTED -> process + " has rejected the current version of " + config;

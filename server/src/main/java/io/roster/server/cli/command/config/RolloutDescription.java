@@ -81,7 +81,7 @@ final class RolloutDescription {
                 parts,
                 rollout.getReached() - rollout.getApplied() - rollout.getNeedsRestart(),
                 "received it without reporting");
-        DeliveryText.add(parts, rollout.getNeedsRestart(), "waiting for a restart");
+        DeliveryText.add(parts, rollout.getNeedsRestart(), "may need a restart");
         return parts.isEmpty() ? "" : " (" + String.join(", ", parts) + ')';
     }
 
@@ -99,7 +99,7 @@ final class RolloutDescription {
                     "Fails if: " + Table.printable(rollout.getFailIf().strip().replaceAll("\\s*\\R\\s*", " ")));
         }
         if (rollout.getRequireStart()) {
-            out.println("Startup test: on, for values that need a restart.");
+            out.println("Startup test: on, for values that may need a restart.");
         }
         if (rollout.getDeadlineMs() != 0) {
             out.println("Deadline of each step: " + Durations.canonical(rollout.getDeadlineMs()));

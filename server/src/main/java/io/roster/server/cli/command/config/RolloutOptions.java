@@ -47,7 +47,7 @@ final class RolloutOptions {
 
     @Option(
             names = "--require-start",
-            description = "If a value needs a restart, wait until a client has started with the content. The"
+            description = "If a value may need a restart, wait until a client has started with the content. The"
                     + " rollout names the instance to restart.")
     private boolean requiresStart;
 

@@ -80,7 +80,7 @@ record RolloutPrinter(ServerCommand command, Connection server, PrintWriter out)
     private void printClients(OutdatedClientList outdated) {
         OutdatedText.problems(outdated).forEach(line -> out.println(Table.printable(line + '.')));
         if (has(outdated, Cause.CAUSE_NEEDS_RESTART) || has(outdated, Cause.CAUSE_ROLLED_BACK)) {
-            out.println("Restart each outdated client, or drain its instance until you can.");
+            out.println("If a client still uses earlier values, restart it, or drain its instance until you can.");
         }
     }
 

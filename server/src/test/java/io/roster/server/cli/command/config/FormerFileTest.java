@@ -71,7 +71,7 @@ class FormerFileTest {
         eventually(() -> assertThat(folder.resolve("err")).content().contains(warning));
 
         server.restart();
-        eventually(() -> assertThat(server.run(0, "status")).contains("outdated values of site"));
+        eventually(() -> assertThat(server.run(0, "status")).contains("current values of site"));
         assertThat(file).hasContent(former);
     }
 
