@@ -37,6 +37,7 @@ const pictures = [
     await page.getByRole('button', { name: 'Dry run' }).click();
     await page.getByText('This is a dry run.').waitFor();
   }],
+  ['console-configs', 'configs', 768],
   ['console-promote', 'config/staging/DEFAULT_GROUP/orders.yaml?tab=compare', 640, async (page) => {
     await page.getByLabel('Target namespace').selectOption('prod');
     await page.getByRole('button', { name: 'Compare' }).click();

@@ -29,6 +29,7 @@ await shot('delivery-rejected');
 await open('configs');
 await page.getByRole('row').filter({ hasText: 'shop.yaml' }).getByText('rejected by 3').waitFor();
 assert.doesNotMatch(await page.getByRole('row').filter({ hasText: 'other.yaml' }).innerText(), /rejected/);
+assert.match(await page.getByRole('row').filter({ hasText: 'shop.yaml' }).innerText(), /\s3\s+rejected by 3/);
 await checkAccessibility('a list with a rejection');
 await shot('delivery-list');
 
@@ -39,3 +40,5 @@ await see('Revision 4 has 3 listeners. Applied: 3.');
 assert.equal(await read('shop.yaml'), 'limit: 5');
 assert.equal(await page.getByText('rejected it').count(), 0);
 await shot('delivery-restored');
+await open('configs');
+await page.getByRole('row').filter({ hasText: 'shop.yaml' }).getByText('applied').waitFor();

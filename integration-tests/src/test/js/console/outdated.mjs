@@ -17,14 +17,23 @@ assert.ok(started.ok, await started.text());
 
 await page.goto(`${base}/ui/`);
 await list('Automatic rollbacks').getByText('rolled back at 100 %').waitFor();
-await list('Outdated clients').getByText(instance).waitFor();
+await list('Clients that may be outdated').getByText(instance).waitFor();
 assert.equal(await page.getByText('No problems').count(), 0);
 await shot('outdated-overview');
 
 await list('Automatic rollbacks').getByRole('link', { name: 'orders.yaml' }).click();
-await page.locator('.rollout').getByText(`${instance} runs with outdated values`).waitFor();
+await page.locator('.rollout').getByText(`${instance} may need a restart`).waitFor();
 await checkAccessibility('outdated clients');
 await shot('outdated-rollout');
+
+// The list has the states of a whole page from one call.
+await publish('unread.yaml', 'a: 1');
+const asked = page.waitForRequest(/CountListeners$/);
+await page.goto(`${base}/ui/#/configs`);
+assert.equal((await asked).postDataJSON().keys.length, 2);
+await page.getByRole('row').filter({ hasText: 'orders.yaml' }).getByText('may need a restart').waitFor();
+await page.getByRole('row').filter({ hasText: 'unread.yaml' }).getByText('no listeners').waitFor();
+await shot('outdated-list');
 
 await publish('orders.yaml', 'path: fixed');
 await page.goto(`${base}/ui/`);

@@ -25,12 +25,16 @@ await see('the exclusion app:reprot matches no known listener');
 await see('Startup test: on');
 const clients = page.getByRole('region', { name: 'Canary rollout' }).getByRole('row');
 await clients.filter({ hasText: /report at 127.0.0.9:8080.*chosen/s }).waitFor();
-await see(/report at 127.0.0.9:8080 .* needs a restart/);
+await see(/report at 127.0.0.9:8080 .* may need a restart/);
 await shot('rollout-clients');
 await confirm('Publish for all', 'Publish for all');
 await see('Not fully tested, but published for all: some values');
 assert.equal(await page.getByText('Startup test: on').count(), 0);
 await shot('rollout-untested');
+assert.ok((await page.locator('.rollout > .head').boundingBox()).height < 45, 'an ended rollout has one line');
+assert.equal(await clients.count(), 0);
+await click('Details');
+await page.locator('.rollout').getByText('Steps:').waitFor();
 
 await fetch(`${base}/roster.v1.Config/StartRollout`, {
   method: 'POST',
@@ -39,3 +43,5 @@ await fetch(`${base}/roster.v1.Config/StartRollout`, {
 });
 await confirm('Exclude the application', 'Exclude the application');
 await clients.filter({ hasText: /report.*excluded/s }).waitFor();
+await open('configs');
+await page.getByRole('row').filter({ hasText: 'shop.yaml' }).getByText('rolling out').waitFor();

@@ -9,3 +9,7 @@ for (const path of ['', 'clients', 'held', 'deployments', 'audit', 'cluster']) {
   await page.reload();
   await see(/no (answer|response) from 127\.0\.0\./);
 }
+
+await open('configs');
+await see(/listeners and states are incomplete.*no response from 127\.0\.0\./);
+await page.getByRole('row').filter({ hasText: 'shop.yaml' }).getByText('unknown').waitFor();

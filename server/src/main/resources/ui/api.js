@@ -207,7 +207,8 @@ document.addEventListener('visibilitychange', () => {
 export const MAX_PAGE_SIZE = 1000;
 
 /** Calls whose cost grows with the registry. A page rests after each, for a multiple of the time that it took. */
-const COSTLY = ['Config/ListListeners', 'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient'];
+const COSTLY = ['Config/ListListeners', 'Config/CountListeners',
+  'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient'];
 const BUSY_MS = 100;
 const REST_FACTOR = 20;
 const MAX_REST_MS = 10_000;

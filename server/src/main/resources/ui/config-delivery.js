@@ -39,7 +39,7 @@ function useSummary(request) {
 /** The sentences about the listeners that have not rejected it. @param {Summary} summary */
 const sentencesOf = (summary) => [
   summary.applied && t('Applied: {0}.', count(summary.applied)),
-  summary.needsRestart && t('Waiting for a restart: {0}.',
+  summary.needsRestart && t('May need a restart: {0}.',
     summary.restartNames ? namesText(summary.restartNames, summary.needsRestart) : count(summary.needsRestart)),
   ...(summary.overriddenProperties ?? []).map(({ property = '', source = '', listeners }) =>
     t('In {0} {0|listener|listeners}, {1} is overridden by {2}.', count(listeners), property, source)),

@@ -104,7 +104,9 @@ export function Editor({ config, onPublished }) {
     ${!isStored && html`<div class="notice" role="alert">
       ${t('The browser cannot store this draft. It is lost if you reload or close the page.')}</div>`}
     <div class="head">
-      <div class="row config-tools"><label class="inline">${t('Type')}<select value=${shown.type}
+      <div class="row config-tools">
+        <span class="config-editing"><span class="soft">${key.namespace}/</span><strong>${key.dataId}</strong></span>
+        <label class="inline">${t('Type')}<select value=${shown.type}
           disabled=${isReadOnly} onChange=${onType}>
           ${[...new Set(['', ...TYPES, shown.type])].map((each) => (
             html`<option value=${each}>${each || t('automatic')}</option>`))}</select></label>

@@ -36,7 +36,7 @@ function stateOf({ state, error, current, restartProperties = [] }) {
   if (state === 'STATE_REJECTED') return html`<span class="bad">${t('rejected: {0}', error)}</span>`;
   if (!current) return html`<${Badge} kind="warn">${t('behind')}<//>`;
   if (state === 'STATE_NEEDS_RESTART') {
-    return html`<${Badge} kind="warn">${t('needs a restart')}<//> <span class="mono">${restartProperties.join(', ')}</span>`;
+    return html`<${Badge} kind="warn">${t('may need a restart')}<//> <span class="mono">${restartProperties.join(', ')}</span>`;
   }
   return html`<${Badge} kind="good">${state === 'STATE_APPLIED' ? t('applied') : t('delivered')}<//>`;
 }
@@ -89,12 +89,15 @@ export function Listeners({ config }) {
     ${isDenied && html`<${Denied} />`}
     ${rows.length > 0 && html`<p class=${current < rows.length ? 'bad' : 'soft'}>
       ${t('{0} of {1} {1|listener is|listeners are} up to date.', count(current), count(rows.length))}</p>`}
-    ${restarts > 0 && html`<div class="notice">${t('Listeners that need a restart to apply all values: {0}.', count(restarts))}</div>`}
+    ${restarts > 0 && html`<div class="notice">${t('Listeners that may need a restart to use all values: {0}.', count(restarts))}</div>`}
     ${heirs.length > 0 && html`<p>${t('Inheriting namespaces have their own lists of listeners:')}
       ${heirs.map((namespace, index) => html`${index ? ', ' : ' '}
         <a href=${configHref({ ...config.key, namespace }, { tab: 'listeners' })}>${namespace}</a>`)}</p>`}
     ${data && html`<${Table} caption=${t('Listeners')} rows=${rows} columns=${columns}
-      empty=${t('This configuration has no listeners.')} />`}</section>`;
+      empty=${t('This configuration has no listeners.')} />`}
+    ${rows.some((row) => row.state === 'STATE_APPLIED') && html`<p class="soft">
+      ${t('Applied means that a client has the new values: in a Spring application, its environment and its refreshed beans. Code that has kept a copy of a value may still use the old one.')}</p>`}
+  </section>`;
 }
 
 /**

@@ -10,9 +10,9 @@ import { Export, ExportSelected } from './config-export.js';
 import { Import } from './config-import.js';
 import { mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-parts.js';
 import { planDeletion } from './config-plans.js';
+import { stateColumns, useStates } from './config-states.js';
 import { WriteWarnings } from './config-warnings.js';
-import { Action, Badge, Dialog, Failure, Form, Table, useFilter } from './parts.js';
-import { silence, usePoll } from './poll.js';
+import { Action, Dialog, Failure, Form, Table, useFilter } from './parts.js';
 import { RunningRollouts } from './rollout.js';
 import { configHref, namespace } from './route.js';
 import { userName } from './stored-text.js';
@@ -20,9 +20,6 @@ import { clock, count, number, t } from './text.js';
 
 /** Config.Export takes no more names than this. */
 const PAGE = 100;
-
-/** The call behind the rejections looks at every service, too. */
-const REJECTIONS_PAUSE_MS = 5000;
 
 /** Asks for the name of a configuration and opens its page, where it can be published. */
 function NewConfig({ onClose }) {
@@ -67,30 +64,17 @@ function marked(line, search) {
   return start < 0 ? line : html`${line.slice(0, start)}<mark>${line.slice(start, end)}</mark>${line.slice(end)}`;
 }
 
-/** How many listeners have rejected each configuration, by its link. Those that inherit it count for the stored one. */
-function useRejections() {
-  const { data } = usePoll(async () => (mayWrite() ? call('Overview/ListProblems') : {}), REJECTIONS_PAUSE_MS);
-  const counts = new Map();
-  const entries = data?.groups?.find((each) => each.kind === 'KIND_REJECTED_CONFIG')?.entries ?? [];
-  for (const { config, inheritedFrom, failing } of entries) {
-    const href = configHref({ ...config, namespace: inheritedFrom ?? config.namespace });
-    counts.set(href, (counts.get(href) ?? 0) + failing);
-  }
-  return { counts, gap: silence(data) };
-}
-
-const columnsOf = ({ text, deleted, namesOnly }, onDone) => [
-  [t('Name (data ID)'), ({ key, config, rejections }) => html`<a href=${key}>${config.key.dataId}</a>
-    ${rejections && html` <${Badge} kind="bad">${t('rejected by {0}', count(rejections))}<//>`}
+const columnsOf = ({ text, deleted, namesOnly }, hasStates, onDone) => [
+  [t('Name (data ID)'), ({ key, config }) => html`<a href=${key}>${config.key.dataId}</a>
     <span class="meta">${deleted ? config.message : config.description}</span>`],
   text && !namesOnly && [t('Matching line'), ({ line = '', lineNumber }) => lineNumber
     && html`<code class="config-line"><span class="soft">${lineNumber}:</span> ${marked(line, text)}</code>`],
   [t('Group'), ({ config }) => config.key.group],
   !namespace() && [t('Namespace'), ({ config }) => config.key.namespace],
-  !deleted && [t('Type'), ({ config }) => config.type],
+  ...hasStates ? stateColumns : [],
   [deleted ? t('Deleted') : t('Changed'), ({ config }) => clock(config.changedAtMs), '',
     ({ config }) => number(config.changedAtMs)],
-  [t('Who'), ({ config }) => userName(config.author) || config.address],
+  !hasStates && [t('Who'), ({ config }) => userName(config.author) || config.address],
   deleted && ['', (row) => html`<${Restore} ...${row} onDone=${onDone} />`, 'actions'],
 ].filter(Boolean);
 
@@ -105,9 +89,9 @@ function List({ query, paging, refresh, openDialog, onDone }) {
   }, [refresh]);
   const found = data?.matches
     ?? (data?.configs ?? []).map((each) => ({ config: each.deletion ?? each, lastRevision: each.lastRevision }));
-  const { counts, gap } = useRejections();
-  const rows = found.map((each) => ({ ...each, key: configHref(each.config.key) }))
-    .map((each) => ({ ...each, rejections: counts.get(each.key) }));
+  const hasStates = !deleted && mayWrite();
+  const { fieldsOf, gap } = useStates(hasStates ? found.map((each) => each.config.key) : []);
+  const rows = found.map((each) => ({ ...each, ...fieldsOf(each.config.key), key: configHref(each.config.key) }));
   // A disabled button would lose the keyboard focus when the deleted rows disappear.
   const toolbar = (selected) => [
     [t('Export selected'), ExportSelected],
@@ -120,10 +104,10 @@ function List({ query, paging, refresh, openDialog, onDone }) {
   const next = data?.nextPageToken;
   const isPaged = Boolean(next || scope.pageToken);
   return html`<${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, onDone)}
+    ${gap && html`<p class="warn">${t('The listeners and states are incomplete.')} ${gap}</p>`}
+    ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, hasStates, onDone)}
       empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
       filter=${false} ...${paging(next, request.scope ?? request)} selection=${deleted ? undefined : toolbar} />`}
-    ${gap && html`<p class="soft">${t('Rejections may be missing.')} ${gap.message}</p>`}
     ${data?.skippedContents && html`<p class="soft">
       ${t('Encrypted or expired contents that were not searched: {0}', count(data.skippedContents))}</p>`}
     ${text && next && scope.pageSize === PAGE

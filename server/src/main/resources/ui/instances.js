@@ -111,13 +111,15 @@ export function Instances({ service }) {
     reload();
   };
   const hint = rows.length > 0 && html`<span class="soft">${t('Select instances to drain or change them.')}</span>`;
+  const difference = html`<span class="soft">
+    ${t('Unlike Disable, Drain waits until subscribers have the new list.')}</span>`;
   // A button stays when its action no longer applies, so that it keeps the focus.
   /** @param {Row[]} selected */
-  const toolbar = (selected) => (!selected.length ? hint : actions.map((action) => {
+  const toolbar = (selected) => (!selected.length ? hint : [...actions.map((action) => {
     const applies = targetsOf(action, selected).length > 0;
     const ask = () => applies && setDialogs((open) => [...open, { key: {}, action, selected }]);
     return html`<button type="button" aria-disabled=${!applies} onClick=${ask}>${action.title}</button>`;
-  }));
+  }), difference]);
   /** @type {Column} */
   const why = ['', (row) => (row.newest
     ? html`<button type="button" class="explain" aria-label=${t('{0}: {1}', t('Explain'), address(row.instance))}

@@ -23,7 +23,7 @@ export const processName = ({ app, address }) => (app ? t('{0} at {1}', app, add
 /** @param {Client} client */
 export function causeOf({ config: { dataId }, cause, restartProperties = [] }) {
   if (cause === 'CAUSE_NEEDS_RESTART') {
-    return t('runs with outdated values of {0} until it restarts: {1}', dataId, restartProperties.join(', '));
+    return t('may need a restart to use the current values of {0}: {1}', dataId, restartProperties.join(', '));
   }
   if (cause === 'CAUSE_ROLLED_BACK') return t('still has the rolled back content of {0}; restart it', dataId);
   if (cause === 'CAUSE_REJECTED') return t('has rejected the current version of {0}', dataId);
@@ -51,7 +51,7 @@ export function OutdatedClients({ configKey }) {
   const shown = list.clients?.slice(0, MAX_LINES) ?? [];
   const rest = (list.total ?? 0) - shown.length;
   return html`<${Failure} error=${error ?? gapIn(list)} />
-    ${shown.length > 0 && html`<div class="notice"><ul class="plain" aria-label=${t('Outdated clients')}>
+    ${shown.length > 0 && html`<div class="notice"><ul class="plain" aria-label=${t('Clients that may be outdated')}>
       ${shown.map((each) => html`<li><strong>${processName(each)}</strong> ${causeOf(each)}</li>`)}
       ${rest > 0 && html`<li>${t('Not shown: {0}', count(rest))}${list.truncated && '+'}</li>`}</ul></div>`}`;
 }

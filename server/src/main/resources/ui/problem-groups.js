@@ -77,7 +77,7 @@ const clientRow = ({ host, user, service, reason }) => ({
 
 /** @type {(list?: Found['outdatedClients']) => Group} */
 const outdatedGroup = ({ clients = [], total, truncated } = {}) => ({
-  title: t('Outdated clients'),
+  title: t('Clients that may be outdated'),
   kind: 'warn',
   rows: clients.map((each) => ({ ...configRow(each.config, causeOf(each), 'listeners'), name: processName(each) })),
   total,

@@ -40,7 +40,7 @@ export const RolloutFields = () => html`
     <label class="wide">${t('Steps')}<input name="steps" defaultValue="5%:10m,25%:10m,100%:10m" required /></label>
     <label>${t('Deadline of each step, in minutes')}<input name="deadline" type="number" min="0.01" step="any" /></label></div>
   <label class="inline"><input type="checkbox" name="requireStart" defaultChecked />
-    ${t('If a value needs a restart, wait until a client has started with it')}</label>
+    ${t('If a value may need a restart, wait until a client has started with it')}</label>
   <details><summary>${t('Exclusions and PromQL')}</summary><div class="config-stack">
     <label>${t('Excluded clients')}<input name="excluded" placeholder="ID, app:NAME, user:NAME" /></label>
     <label>${t('Roll back if this PromQL query returns a result')}

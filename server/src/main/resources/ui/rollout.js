@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The rollout of a configuration: its progress and its outcome.
-import { html } from './preact.js';
+import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { Warnings } from './config-check.js';
 import { isInherited, useContent } from './config-versions.js';
@@ -44,7 +44,7 @@ function reports({ reached, applied, needsRestart }) {
   return [
     t('Applied: {0}.', count(applied)),
     received > 0 && t('Received, but not reported as applied: {0}.', count(received)),
-    number(needsRestart) > 0 && t('Waiting for a restart: {0}.', count(needsRestart)),
+    number(needsRestart) > 0 && t('May need a restart: {0}.', count(needsRestart)),
   ].filter(Boolean).join(' ');
 }
 
@@ -94,13 +94,18 @@ export function Rollout({ config, data, reload }) {
     await call(`Config/${method}`, { key: config.key, ...fields });
     reload();
   };
+  const [isUnfolded, setUnfolded] = useState(false);
   const reason = reasonOf(data);
   const isRunning = data.state === 'STATE_RUNNING';
+  const isFolded = !isRunning && !isUnfolded;
   const [tone, outcome] = outcomeOf(data);
   const promotion = html`${t('All listeners get this content at once.')}
     <${NewerAncestor} config=${config} /><${Changes} config=${config} />`;
-  return html`<section class="card config-stack rollout">
-    <div class="head"><h2>${t('Canary rollout')} ${!isRunning && html`<small class="soft mono">${data.steps}</small>`}</h2>
+  return html`<section class=${`card config-stack rollout${isFolded ? ' folded' : ''}`}>
+    <div class="head"><h2>${t('Canary rollout')}</h2>
+      <p role="status" class=${tone}>${!isRunning && outcome}</p>
+      ${!isRunning && html`<button type="button" aria-expanded=${isUnfolded} onClick=${() => setUnfolded(!isUnfolded)}>
+        ${t('Details')}</button>`}
       ${isRunning && html`<div class="row">
         <${Action} run=${change(data.paused ? 'ResumeRollout' : 'PauseRollout')}>${data.paused ? t('Resume') : t('Pause')}<//>
         <${Action} question=${t('These listeners return to the stable version.')} run=${change('EndRollout')}>${t('Roll back')}<//>
@@ -109,12 +114,12 @@ export function Rollout({ config, data, reload }) {
       <p>${progress(data)} ${reports(data)} ${reason}</p>
       ${data.untested && html`<div class="notice" role="alert">${t('Warning: {0}.', fromServer(data.untested, data.codedUntested))}</div>`}
       ${config.canary && html`<details><summary>${t('What it changes')}</summary><${Changes} config=${config} /></details>`}`}
-    <p role="status" class=${tone}>${!isRunning && outcome}</p>
     ${!isRunning && html`<${OutdatedClients} configKey=${config.key} />`}
-    ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
-    ${isRunning && data.requireStart && html`<p>${t('Startup test: on, for values that need a restart.')}</p>`}
-    ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
-    <${Clients} rollout=${data} change=${change} />
+    ${!isFolded && html`${!isRunning && html`<p>${t('Steps')}: <span class="mono">${data.steps}</span></p>`}
+      ${data.failIf && html`<p>${t('Fails if:')} <code>${data.failIf}</code></p>`}
+      ${isRunning && data.requireStart && html`<p>${t('Startup test: on, for values that may need a restart.')}</p>`}
+      ${number(data.deadlineMs) > 0 && html`<p>${t('Deadline of each step: {0}.', duration(data.deadlineMs))}</p>`}
+      <${Clients} rollout=${data} change=${change} />`}
   </section>`;
 }
 

@@ -321,6 +321,9 @@ class ConsoleIT {
     @Test
     void pagesNameTheMemberThatDoesNotAnswer() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(2)) {
+            try (RosterClient operator = cluster.server(0).client().build()) {
+                operator.configs().publish("shop.yaml", "a: 1");
+            }
             cluster.kill(1);
             run("silent", cluster.server(0).port());
         }
