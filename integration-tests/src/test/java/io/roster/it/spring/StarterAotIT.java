@@ -73,7 +73,8 @@ class StarterAotIT {
 
                 operator.configs().publish("app.yaml", "greeting: hi");
                 await().atMost(Timeouts.EVENT)
-                        .until(() -> Packages.get(port, "/actuator/health").contains("needs a restart for greeting"));
+                        .until(() ->
+                                Packages.get(port, "/actuator/health").contains("may need a restart for greeting"));
             }
             try (ExternalProgram disabled = run(classPath, server, "--roster.enabled=false")) {
                 assertThat(disabled.awaitEnd(Timeouts.PROCESS)).isTrue();

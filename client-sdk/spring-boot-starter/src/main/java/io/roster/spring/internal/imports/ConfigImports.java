@@ -136,7 +136,7 @@ public final class ConfigImports implements AutoCloseable {
         for (ImportedConfig each : all()) {
             List<String> keys = each.unused().needRestart();
             if (!keys.isEmpty()) {
-                problems.put(each.toString(), "needs a restart for " + String.join(", ", keys));
+                problems.put(each.toString(), "may need a restart for " + String.join(", ", keys));
             }
             each.problem().ifPresent(problem -> problems.put(each.toString(), problem));
             List<String> sealed = each.sealedProperties();

@@ -4,7 +4,10 @@ package io.roster.spring.internal.report;
 
 import io.roster.spring.internal.environment.PropertyValues;
 import io.roster.spring.internal.refresh.BeanProperty;
+import io.roster.spring.internal.refresh.BindingChecks;
 import io.roster.spring.internal.refresh.Introspection;
+import io.roster.spring.internal.refresh.Placeholders;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -12,10 +15,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -25,9 +30,9 @@ import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the properties that an application has probably copied from its properties beans, as in
+ * Finds the properties that an application has probably copied from its refreshed beans, as in
  * {@code new Client(properties.getUrl())}. The rule: a property counts if the code of the startup can reach a read of it.
- * That code begins with the {@link StartupMethods} of the singletons, and goes on through all calls, lambdas and method
+ * That code begins with the {@link StartupMethods} of the beans, and goes on through all calls, lambdas and method
  * references within the {@link OwnClasses}. Used once, by one thread.
  */
 final class CopiedValues {
@@ -35,11 +40,19 @@ final class CopiedValues {
     /** A bean's name and one of its members, as in {@code #{@orders.discount}}. */
     private static final Pattern MEMBER_IN_EXPRESSION = Pattern.compile("(?:'([^']+)'|(\\w+))\\??\\.(\\w+)");
 
-    /** Compilers and constructors pass objects to these, which read nothing. */
-    private static final Pattern NULL_CHECK = Pattern.compile("(?i)no[nt]Null");
+    /** Null checks, logs and string concatenation take any object, but keep none of its values. */
+    private static final Pattern HARMLESS_METHODS = Pattern.compile(
+            "(?i:.*#.*no[nt]Null.*)|(java\\.lang\\.String.*|java\\.io\\.PrintStream|.*\\.Log(ger)?)#.*");
 
     private final ConfigurableListableBeanFactory factory;
+    private final PropertyValues values;
     private final OwnClasses own;
+
+    /** Those of the properties beans, by the names of the beans. */
+    private final Map<String, String> prefixes = new HashMap<>();
+
+    /** The names of the other beans in the refresh scope, by the names of their classes and superclasses. */
+    private final MultiValueMap<String, String> scoped = new LinkedMultiValueMap<>();
 
     /** The properties beans, by the names of the types through which own code can read them. */
     private final MultiValueMap<String, Source> sources = new LinkedMultiValueMap<>();
@@ -54,41 +67,35 @@ final class CopiedValues {
     /** @param foreignTypes its supertypes that the application has not written, such as {@code Object} */
     private record Source(String prefix, Set<String> foreignTypes) {}
 
-    private CopiedValues(ConfigurableListableBeanFactory factory, OwnClasses own) {
+    /** @param values resolves placeholders */
+    CopiedValues(
+            ConfigurableListableBeanFactory factory, Collection<String> applicationPackages, PropertyValues values) {
         this.factory = factory;
-        this.own = own;
-    }
-
-    /** @param texts those in the annotations of the singletons */
-    static Set<ConfigurationPropertyName> of(
-            ConfigurableListableBeanFactory factory, Collection<String> applicationPackages, Set<String> texts) {
-        Map<String, String> prefixes = new HashMap<>();
+        this.values = values;
         for (String name : factory.getBeanDefinitionNames()) {
             ConfigurationProperties annotation =
                     factory.findAnnotationOnBean(name, ConfigurationProperties.class, false);
-            if (annotation != null
-                    && !OwnClasses.isOfFramework(typeOf(factory, name).getName())) {
+            Class<?> type = factory.getType(name, false);
+            if (annotation != null && type != null && !OwnClasses.isOfFramework(type.getName())) {
                 prefixes.put(name, annotation.prefix());
             }
         }
-        CopiedValues search =
-                new CopiedValues(factory, new OwnClasses(factory, applicationPackages, prefixes.keySet()));
-        prefixes.forEach((name, prefix) -> search.addSource(typeOf(factory, name), prefix));
-        search.own
-                .singletons()
-                .forEach((name, type) -> Introspection.ifReadable(
-                        name, () -> search.addSingleton(name, type, prefixes.containsKey(name))));
-        texts.stream().filter(text -> text.contains("#{")).forEach(search::addExpression);
-        while (!search.open.isEmpty()) {
-            Call call = search.open.pop();
-            Introspection.ifReadable(call.owner(), () -> search.follow(call));
-        }
-        return search.copied;
+        this.own = new OwnClasses(factory, applicationPackages, prefixes.keySet());
     }
 
-    private static Class<?> typeOf(ConfigurableListableBeanFactory factory, String name) {
-        Class<?> type = factory.getType(name, false);
-        return type == null ? Object.class : ClassUtils.getUserClass(type);
+    /** @param texts those in the annotations of the singletons */
+    Set<ConfigurationPropertyName> find(@Nullable Class<?> mainClass, Set<String> texts) {
+        prefixes.forEach((name, prefix) -> addSource(own.typeOf(name), prefix));
+        own.beans().forEach((name, type) -> Introspection.ifReadable(name, () -> addBean(name, type)));
+        if (mainClass != null) {
+            addCall(mainClass, "main");
+        }
+        texts.stream().filter(text -> text.contains("#{")).forEach(this::addExpression);
+        while (!open.isEmpty()) {
+            Call call = open.pop();
+            Introspection.ifReadable(call.owner(), () -> follow(call));
+        }
+        return copied;
     }
 
     private void addSource(Class<?> type, String prefix) {
@@ -102,13 +109,42 @@ final class CopiedValues {
         }
     }
 
-    /** A refresh repeats the creation of a properties bean, as far as its values go. */
-    private void addSingleton(String name, Class<?> type, boolean isSource) {
-        if (!isSource) {
-            own.creator(name).ifPresent(method -> addCall(method.getDeclaringClass(), method.getName()));
-            StartupMethods.ofCreation(factory.getMergedBeanDefinition(name)).forEach(method -> addCall(type, method));
+    /** A refresh repeats the creation of the beans that it refreshes, but none of their callbacks. */
+    private void addBean(String name, Class<?> type) {
+        boolean isScoped = BindingChecks.isRefreshScoped(factory, name);
+        if (!isScoped && !prefixes.containsKey(name)) {
+            addCreation(name);
         } else if (own.includes(type.getName())) {
             addCallbacks(type);
+            if (!prefixes.containsKey(name)) {
+                OwnClasses.hierarchy(type).stream()
+                        .filter(each -> own.includes(each.getName()))
+                        .forEach(each -> scoped.add(each.getName(), name));
+            }
+        }
+    }
+
+    private void addCreation(String bean) {
+        own.creator(bean).ifPresent(method -> addCall(method.getDeclaringClass(), method.getName()));
+        StartupMethods.ofCreation(factory.getMergedBeanDefinition(bean))
+                .forEach(method -> addCall(own.typeOf(bean), method));
+    }
+
+    /** A field without {@code @Value} may have any value that the creation of its bean has got or read. */
+    private void addScopedField(String bean, String field) {
+        MultiValueMap<String, String> textsByField = new LinkedMultiValueMap<>();
+        Placeholders.of(factory, bean)
+                .values()
+                .forEach((target, text) -> textsByField.add(
+                        Optional.ofNullable(target.getField())
+                                .map(Field::getName)
+                                .orElse(""),
+                        text));
+        if (!textsByField.containsKey(field)) {
+            addCreation(bean);
+        }
+        for (String text : textsByField.getOrDefault(textsByField.containsKey(field) ? field : "", List.of())) {
+            copied.addAll(values.text(text).origins());
         }
     }
 
@@ -119,7 +155,7 @@ final class CopiedValues {
             String property = StringUtils.capitalize(member.group(3));
             if (factory.containsBeanDefinition(bean)) {
                 Stream.of(member.group(3), "get" + property, "is" + property)
-                        .forEach(method -> read(List.of(Instruction.call(typeOf(factory, bean), method))));
+                        .forEach(method -> read(List.of(Instruction.call(own.typeOf(bean), method))));
             }
         }
     }
@@ -141,6 +177,7 @@ final class CopiedValues {
 
     private void follow(Call call) {
         Class<?> owner = ClassUtils.resolveClassName(call.owner(), factory.getBeanClassLoader());
+        addCall(owner, "<clinit>");
         if (!call.method().equals(StartupMethods.CONSTRUCTOR)) {
             own.implementing(owner).forEach(type -> read(type, call.method()));
         } else if (!sources.containsKey(call.owner())) {
@@ -160,6 +197,9 @@ final class CopiedValues {
             if (each.kind() != Instruction.Kind.OTHER) {
                 sources.getOrDefault(each.owner(), List.of())
                         .forEach(source -> copied.add(PropertyValues.name(source.prefix(), property(each))));
+            }
+            if (each.kind() == Instruction.Kind.FIELD_READ) {
+                scoped.getOrDefault(each.owner(), List.of()).forEach(bean -> addScopedField(bean, each.member()));
             }
             loaded.remove(each.owner());
             each.arguments().forEach(loaded::remove);
@@ -181,7 +221,9 @@ final class CopiedValues {
     private void addIfPassedOn(String type, Instruction call) {
         for (Source source : sources.getOrDefault(type, List.of())) {
             if (call.arguments().stream().anyMatch(source.foreignTypes()::contains)
-                    && !NULL_CHECK.matcher(call.member()).find()) {
+                    && !HARMLESS_METHODS
+                            .matcher(call.owner() + '#' + call.member())
+                            .matches()) {
                 copied.add(PropertyValues.name(source.prefix()));
             }
         }

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,7 +28,7 @@ final class OwnClasses {
 
     private final ConfigurableListableBeanFactory factory;
     private final Set<String> packages;
-    private final Map<String, Class<?>> singletons = new LinkedHashMap<>();
+    private final Map<String, Class<?>> beans = new LinkedHashMap<>();
 
     /** @param sources the names of the properties beans */
     OwnClasses(ConfigurableListableBeanFactory factory, Collection<String> applicationPackages, Set<String> sources) {
@@ -38,10 +37,9 @@ final class OwnClasses {
         Set<String> users = new HashSet<>(sources);
         sources.forEach(name -> users.addAll(List.of(factory.getDependentBeans(name))));
         for (String name : factory.getBeanDefinitionNames()) {
-            if (BindingChecks.isPlainSingleton(factory, name)) {
-                Object instance = PropertiesBeans.target(Objects.requireNonNull(factory.getSingleton(name)));
-                Class<?> type = ClassUtils.getUserClass(instance);
-                singletons.put(name, type);
+            if (isRelevant(name)) {
+                Class<?> type = typeOf(name);
+                beans.put(name, type);
                 if (users.contains(name) || factory.getBeanDefinition(name) instanceof ScannedGenericBeanDefinition) {
                     packages.add(type.getPackageName());
                     creator(name)
@@ -50,6 +48,21 @@ final class OwnClasses {
                 }
             }
         }
+    }
+
+    private boolean isRelevant(String name) {
+        return BindingChecks.isPlainSingleton(factory, name)
+                || BindingChecks.isRefreshScoped(factory, name)
+                || (factory.getBeanDefinition(name).isPrototype() && factory.getDependentBeans(name).length > 0);
+    }
+
+    /** Without its proxy. It creates no bean. */
+    Class<?> typeOf(String name) {
+        Object singleton = BindingChecks.isPlainSingleton(factory, name) ? factory.getSingleton(name) : null;
+        Class<?> type = singleton == null
+                ? factory.getType(name, false)
+                : PropertiesBeans.target(singleton).getClass();
+        return type == null ? Object.class : ClassUtils.getUserClass(type);
     }
 
     static boolean isOfFramework(String className) {
@@ -69,9 +82,9 @@ final class OwnClasses {
         return !isOfFramework(className) && packages.stream().anyMatch(own -> home.startsWith(own + "."));
     }
 
-    /** The classes of all singletons that a refresh does not create again, also those of libraries, by their bean names. */
-    Map<String, Class<?>> singletons() {
-        return singletons;
+    /** The classes of the singletons, the beans in the refresh scope and the injected prototypes, by their bean names. */
+    Map<String, Class<?>> beans() {
+        return beans;
     }
 
     /** The {@code @Bean} method or other factory method of a bean. */
@@ -81,9 +94,9 @@ final class OwnClasses {
                 : Optional.empty();
     }
 
-    /** The own classes that may have the code of a call: those of the declared type and of the singletons of that type. */
+    /** The own classes that may have the code of a call: those of the declared type and of the beans of that type. */
     Stream<Class<?>> implementing(Class<?> declared) {
-        return Stream.concat(Stream.of(declared), singletons.values().stream().filter(declared::isAssignableFrom))
+        return Stream.concat(Stream.of(declared), beans.values().stream().filter(declared::isAssignableFrom))
                 .flatMap(type -> hierarchy(type).stream())
                 .filter(type -> includes(type.getName()))
                 .distinct();

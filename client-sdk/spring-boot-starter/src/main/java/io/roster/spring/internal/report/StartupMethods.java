@@ -25,6 +25,9 @@ final class StartupMethods {
     private static final Pattern CALLBACK_TYPES = Pattern.compile(
             "Configur|Customizer|Registrar|Initializer|InitializingSingleton|Runner|Lifecycle|PostProcessor|FactoryBean");
 
+    /** Such as those of servlets and filters, and of tasks. */
+    private static final Pattern CALLBACK_METHODS = Pattern.compile("init.*|.*Initialized|onStartup|run|call");
+
     private static final Pattern STARTUP_EVENTS =
             Pattern.compile("(Application(Started|Ready)|Context(Refreshed|Started)|WebServerInitialized)Event");
 
@@ -44,7 +47,7 @@ final class StartupMethods {
     }
 
     /**
-     * The callbacks of configurers, runners and the like, the listeners of startup events, whatever a configuration class
+     * The callbacks of configurers, runners, tasks and the like, the listeners of startup events, whatever a configuration class
      * implements for a library, and all methods of an anonymous class, which counts like a lambda.
      */
     static Set<String> callbacks(Class<?> type, OwnClasses own) {
@@ -59,10 +62,13 @@ final class StartupMethods {
                                     || CALLBACK_TYPES
                                             .matcher(each.getSimpleName())
                                             .find());
-            if (isOwn || hasOnlyCallbacks) {
-                Stream.of(each.getDeclaredMethods())
-                        .filter(method -> hasOnlyCallbacks || listensToStartup(method))
-                        .forEach(method -> names.add(method.getName()));
+            for (Method method : each.getDeclaredMethods()) {
+                if (hasOnlyCallbacks
+                        || (isOwn
+                                ? listensToStartup(method)
+                                : CALLBACK_METHODS.matcher(method.getName()).matches())) {
+                    names.add(method.getName());
+                }
             }
         }
         // A refresh runs the init method of a properties bean again, and other beans have it in ofCreation.

@@ -14,7 +14,6 @@ import io.roster.spring.internal.refresh.Refresher;
 import io.roster.spring.internal.setup.RosterProperties;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -69,14 +68,6 @@ final class StartupUses {
         for (String name : factory.getBeanDefinitionNames()) {
             if (BindingChecks.isPlainSingleton(factory, name)) {
                 texts.addAll(Placeholders.of(factory, name).texts());
-                // A configuration class in the refresh scope is created again, but its singletons are not.
-                Optional.ofNullable(factory.getBeanDefinition(name).getFactoryBeanName())
-                        .filter(creator -> factory.containsBeanDefinition(creator)
-                                && BindingChecks.isRefreshScoped(factory, creator))
-                        .ifPresent(creator -> Placeholders.of(factory, creator)
-                                .texts()
-                                .forEach(text ->
-                                        doubtful.addAll(atStart.text(text).origins())));
             }
         }
         // A text knows its default value, so it is the better judge of its keys.
@@ -85,7 +76,8 @@ final class StartupUses {
         doubtful.addAll(read);
         fixed.addAll(refresher.leftovers());
         DoubtfulBeans inDoubt = new DoubtfulBeans(factory, startup);
-        doubtful.addAll(CopiedValues.of(factory, inDoubt.ownPackages(), texts));
+        Class<?> main = startup.passes().get(0).application().getMainApplicationClass();
+        doubtful.addAll(new CopiedValues(factory, inDoubt.ownPackages(), atStart).find(main, texts));
         for (ConfigurationPropertiesBean bean : refresher.beans()) {
             if (!refresher.rebinds(bean)) {
                 fixed.addAll(PropertiesBeans.names(bean));

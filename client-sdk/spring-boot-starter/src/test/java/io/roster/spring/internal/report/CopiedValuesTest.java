@@ -4,17 +4,21 @@ package io.roster.spring.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.spring.internal.environment.PropertyValues;
 import io.roster.spring.internal.refresh.Placeholders;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
@@ -22,11 +26,16 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.ApplicationObjectSupport;
+import org.springframework.context.support.SimpleThreadScope;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
@@ -48,7 +57,14 @@ class CopiedValuesTest {
                 InSuperclass.class,
                 InMethodOfTheBean.class,
                 InAnotherBean.class,
-                InExpression.class
+                InExpression.class,
+                InInitCallback.class,
+                InTask.class,
+                InPrototype.class,
+                InScopedConfiguration.class,
+                InScopedRunner.class,
+                FromScopedField.class,
+                FromScopedConstructor.class
             })
     void aValueThatTheStartupCanReadCountsAsCopied(Class<?> application) {
         assertThat(copiedBy(application)).contains("shop.size").doesNotContain("shop", "shop.limit");
@@ -61,7 +77,14 @@ class CopiedValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {OnDemand.class, CreatesComponent.class, CallbackOnDemand.class})
+    @ValueSource(
+            classes = {
+                OnDemand.class,
+                CreatesComponent.class,
+                CallbackOnDemand.class,
+                LogsTheBean.class,
+                ScopedOnDemand.class
+            })
     void aGetterThatIsCalledOnDemandCopiesNothing(Class<?> application) {
         assertThat(copiedBy(application)).isEmpty();
     }
@@ -69,12 +92,17 @@ class CopiedValuesTest {
     private static Stream<String> copiedBy(Class<?> application) {
         try (var context = new AnnotationConfigApplicationContext()) {
             context.registerBean("shop", Shop.class);
+            context.getBeanFactory().registerScope("refresh", new SimpleThreadScope());
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("test", Map.of("shop.size", 1, "shop.limit", 2)));
             context.registerBean("application", application);
             context.refresh();
             Set<String> texts =
                     Placeholders.of(context.getBeanFactory(), "application").texts();
-            return CopiedValues.of(context.getBeanFactory(), List.of(), texts).stream()
-                    .map(Object::toString);
+            PropertyValues values = new PropertyValues(context.getEnvironment().getPropertySources());
+            return new CopiedValues(context.getBeanFactory(), List.of(CopiedValuesTest.class.getPackageName()), values)
+                    .find(null, texts).stream().map(Object::toString);
         }
     }
 
@@ -215,6 +243,124 @@ class CopiedValuesTest {
     }
 
     record InExpression(@Value("#{@shop.size}") int size) {}
+
+    /** Its superclass calls this method once, as that of a servlet filter does. */
+    static class InInitCallback extends ApplicationObjectSupport {
+        @Autowired
+        Shop shop = new Shop();
+
+        @Override
+        protected void initApplicationContext() {
+            shop.getSize();
+        }
+    }
+
+    record Task(Shop shop) implements Runnable {
+        @Override
+        public void run() {
+            shop.getSize();
+        }
+    }
+
+    static class InTask {
+        @Bean
+        Thread worker(Shop shop) {
+            return new Thread(new Task(shop));
+        }
+    }
+
+    static class InPrototype {
+        @Bean
+        @Scope("prototype")
+        Sized sized(Shop shop) {
+            return new Sized(shop);
+        }
+
+        @Bean
+        List<Sized> all(Sized sized) {
+            return List.of(sized);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @RefreshScope
+    static class InScopedConfiguration {
+        @Value("${shop.size}")
+        int size;
+
+        @Value("${shop.limit}")
+        int limit;
+
+        @Bean
+        List<Integer> sizes() {
+            return List.of(size);
+        }
+    }
+
+    @RefreshScope
+    static class InScopedRunner implements ApplicationRunner {
+        @Autowired
+        Shop shop = new Shop();
+
+        @Override
+        public void run(ApplicationArguments arguments) {
+            shop.getSize();
+        }
+    }
+
+    @RefreshScope
+    static class ScopedOnDemand implements Sizes {
+        @Value("${shop.size}")
+        int size;
+
+        @Value("${shop.limit}")
+        int limit;
+
+        @Override
+        public int size() {
+            return size;
+        }
+    }
+
+    @Import(ScopedOnDemand.class)
+    static class FromScopedField {
+        @Bean
+        List<Integer> sizes(Sizes holder) {
+            return List.of(holder.size());
+        }
+    }
+
+    static class FromScopedConstructor {
+        @Bean
+        @RefreshScope
+        Holder holder(@Value("${shop.size}") int size) {
+            return new Holder(size);
+        }
+
+        @Bean
+        List<Integer> sizes(Holder holder) {
+            return List.of(holder.size());
+        }
+    }
+
+    static class Holder {
+        private final int size;
+
+        Holder(int size) {
+            this.size = size;
+        }
+
+        int size() {
+            return size;
+        }
+    }
+
+    record LogsTheBean(Shop shop) implements InitializingBean {
+        @Override
+        public void afterPropertiesSet() {
+            LoggerFactory.getLogger(LogsTheBean.class).debug("started with {}", shop);
+        }
+    }
 
     static class ByReflection {
         @Bean
