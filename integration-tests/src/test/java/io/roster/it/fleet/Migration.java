@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -190,8 +192,13 @@ final class Migration implements AutoCloseable {
 
     /** Waits until the status names a step. */
     void expectNextStep(String words) {
-        waitFor(() -> roster.migration().path("nextStep").asText().contains(words));
-        JsonNode status = roster.migration();
+        // A second request could meet a member that has just taken over some work, and asks to wait again.
+        AtomicReference<JsonNode> last = new AtomicReference<>(MissingNode.getInstance());
+        waitFor(() -> last.updateAndGet(before -> roster.migration())
+                .path("nextStep")
+                .asText()
+                .contains(words));
+        JsonNode status = last.get();
         attempt(() ->
                 assertThat(status.path("nextStep").asText()).as("%s", status).contains(words));
     }
