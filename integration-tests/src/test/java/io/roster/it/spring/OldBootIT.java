@@ -40,7 +40,8 @@ class OldBootIT {
             assertThat(application.exitCode()).isEqualTo(1);
             assertThat(String.join("\n", application.output()))
                     .contains("needs Spring Boot 3.2 or newer, but this is " + boot, "Alibaba", "Eureka")
-                    .doesNotContain("\tat ");
+                    .contains("APPLICATION FAILED TO START")
+                    .doesNotContain("NoClassDefFoundError");
         }
     }
 
