@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -84,12 +83,9 @@ final class CopiedValues {
     }
 
     /** @param texts those in the annotations of the singletons */
-    Set<ConfigurationPropertyName> find(@Nullable Class<?> mainClass, Set<String> texts) {
+    Set<ConfigurationPropertyName> find(Set<String> texts) {
         prefixes.forEach((name, prefix) -> addSource(own.typeOf(name), prefix));
         own.beans().forEach((name, type) -> Introspection.ifReadable(name, () -> addBean(name, type)));
-        if (mainClass != null) {
-            addCall(mainClass, "main");
-        }
         texts.stream().filter(text -> text.contains("#{")).forEach(this::addExpression);
         while (!open.isEmpty()) {
             Call call = open.pop();

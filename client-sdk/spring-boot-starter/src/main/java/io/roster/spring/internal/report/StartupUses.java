@@ -76,8 +76,7 @@ final class StartupUses {
         doubtful.addAll(read);
         fixed.addAll(refresher.leftovers());
         DoubtfulBeans inDoubt = new DoubtfulBeans(factory, startup);
-        Class<?> main = startup.passes().get(0).application().getMainApplicationClass();
-        doubtful.addAll(new CopiedValues(factory, inDoubt.ownPackages(), atStart).find(main, texts));
+        doubtful.addAll(new CopiedValues(factory, inDoubt.ownPackages(), atStart).find(texts));
         for (ConfigurationPropertiesBean bean : refresher.beans()) {
             if (!refresher.rebinds(bean)) {
                 fixed.addAll(PropertiesBeans.names(bean));

@@ -102,7 +102,7 @@ class CopiedValuesTest {
                     Placeholders.of(context.getBeanFactory(), "application").texts();
             PropertyValues values = new PropertyValues(context.getEnvironment().getPropertySources());
             return new CopiedValues(context.getBeanFactory(), List.of(CopiedValuesTest.class.getPackageName()), values)
-                    .find(null, texts).stream().map(Object::toString);
+                    .find(texts).stream().map(Object::toString);
         }
     }
 

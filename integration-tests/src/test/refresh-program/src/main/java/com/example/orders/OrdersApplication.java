@@ -31,17 +31,6 @@ public class OrdersApplication {
     }
 
     @Bean
-    Probe values(Limits limits, Mailer mailer, Banner banner, SmsProperties sms, Environment environment) {
-        return behavior -> {
-            behavior.put("limits.max", limits.max());
-            behavior.put("mail.host", mailer.host);
-            behavior.put("banner.width", banner.width());
-            behavior.put("sms.sender", sms.getSender());
-            behavior.put("features.express", environment.getProperty("features.express"));
-        };
-    }
-
-    @Bean
     Probe loggers() {
         LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
         Map<String, String> names = Map.of(
@@ -55,6 +44,21 @@ public class OrdersApplication {
                 "org.example.Any");
         return behavior -> names.forEach((label, name) ->
                 behavior.put(label + " log", loggers.getLogger(name).getEffectiveLevel()));
+    }
+
+    /** It is no lambda, because what a lambda of a {@code @Bean} method reads is reported as needing a restart. */
+    @Component
+    record Values(Limits limits, Mailer mailer, Banner banner, SmsProperties sms, Environment environment)
+            implements Probe {
+
+        @Override
+        public void observe(Map<String, Object> behavior) {
+            behavior.put("limits.max", limits.max());
+            behavior.put("mail.host", mailer.host);
+            behavior.put("banner.width", banner.width());
+            behavior.put("sms.sender", sms.getSender());
+            behavior.put("features.express", environment.getProperty("features.express"));
+        }
     }
 
     @ConfigurationProperties("limits")
