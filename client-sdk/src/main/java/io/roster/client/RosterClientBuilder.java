@@ -9,12 +9,11 @@ import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.ClientIdentity;
 import io.roster.client.internal.session.ServerAddress;
 import io.roster.client.internal.session.TlsChannels;
+import io.roster.client.internal.session.TlsFiles;
 import io.roster.client.internal.session.TokenFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -168,28 +167,30 @@ public final class RosterClientBuilder {
     /**
      * Turns on TLS, and trusts the servers whose certificates are signed by the given CAs.
      *
-     * @param authorities a PEM file with the CA certificates, which is read once, during this call
+     * @param authorities a PEM file with the CA certificates. It is read now, and again for each new connection. If it
+     *     has become unusable, the client keeps its previous content.
      * @throws RosterException INVALID_ARGUMENT if the file is unreadable or invalid
      */
     public RosterClientBuilder tls(Path authorities) {
-        return secured("the CA file", () -> TlsChannels.of(Files.readAllBytes(authorities)));
+        return secured("the CA file", () -> TlsFiles.read(authorities));
     }
 
     /**
      * Turns on mutual TLS: the client verifies the server with the given CAs, and presents its own certificate. The
-     * files are read once, during this call. To renew certificates without a restart, use
-     * {@link #tls(Supplier, Supplier)}.
+     * files are read now, and again for each new connection, so a renewal needs no restart. While one of them is
+     * missing or incomplete, or the key does not match, the client keeps the previous content of all three.
      *
      * @param certificate a PEM file with the client's certificate chain
-     * @param key a PEM file with the client's private key, in unencrypted PKCS #8
+     * @param key a PEM file with the client's unencrypted private key, in PKCS #1, SEC 1 or PKCS #8. It may be the
+     *     file of the certificate.
      * @param authorities a PEM file with the CA certificates
-     * @throws RosterException INVALID_ARGUMENT if a file is unreadable or invalid
+     * @throws RosterException INVALID_ARGUMENT if a file is unreadable or invalid, or if the key does not match
      */
     public RosterClientBuilder tls(Path certificate, Path key, Path authorities) {
         return secured("the certificate, key or CA file", () -> {
-            byte[] chain = Files.readAllBytes(certificate);
-            certificateOwner = owner(chain);
-            return TlsChannels.of(chain, Files.readAllBytes(key), Files.readAllBytes(authorities));
+            TlsFiles files = TlsFiles.read(certificate, key, authorities);
+            certificateOwner = owner(files.certificate());
+            return files;
         });
     }
 
@@ -241,31 +242,26 @@ public final class RosterClientBuilder {
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
             return first.getSubjectX500Principal() + " " + first.getSubjectAlternativeNames();
         } catch (CertificateException unusual) {
-            // gRPC also accepts a file that begins with the key.
+            // The file begins with the key.
             return CacheKey.hash(List.of(new String(pem, StandardCharsets.ISO_8859_1)));
         }
     }
 
     private interface Reading {
-        TlsChannels read() throws IOException;
+        TlsFiles read() throws IOException;
     }
 
     private RosterClientBuilder secured(String what, Reading reading) {
         try {
-            channels = reading.read().checked();
+            channels = reading.read();
             return this;
         } catch (IOException | RuntimeException unusable) {
             throw new RosterException(
                     RosterException.Code.INVALID_ARGUMENT,
-                    "tls: " + what + " cannot be used: " + reason(unusable) + " (expected: PEM format)",
+                    "tls: " + what + " cannot be used: " + TlsFiles.reason(unusable),
                     "tls",
                     unusable);
         }
-    }
-
-    /** The message of such an exception is often only the path. */
-    private static @Nullable String reason(Exception failure) {
-        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
     }
 
     /**

@@ -97,6 +97,6 @@ final class RosterClientBuilderTest {
                 .hasMessage("INVALID_ARGUMENT: gracePeriod: -1 ms (expected: >= 0)");
         assertThatThrownBy(() -> RosterClient.builder().tls(Path.of("no", "such", "file.pem")))
                 .isInstanceOf(RosterException.class)
-                .hasMessageContaining("file.pem", "PEM format");
+                .hasMessageContaining("file.pem", "NoSuchFileException");
     }
 }

@@ -506,7 +506,7 @@ public enum Setting {
             "",
             ValueType.FILE,
             "Certificate chain of the server (PEM). If set, both ports accept TLS only."),
-    TLS_KEY(Group.SECURITY, "", ValueType.FILE, "Private key of the server's certificate (PEM, PKCS #8, unencrypted)."),
+    TLS_KEY(Group.SECURITY, "", ValueType.FILE, "Private key of the server's certificate (PEM, unencrypted)."),
     TLS_CLIENT_CA(Group.SECURITY, "", ValueType.FILE, "CA certificates for mutual TLS with clients (PEM)."),
     TLS_CLIENT_AUTH(
             Group.SECURITY,

@@ -7,6 +7,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Opens a gRPC channel to a server. The channel connects when it is first used. */
@@ -34,6 +35,11 @@ public interface ChannelFactory {
                 .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .build();
+    }
+
+    /** Does on another thread what the next {@link #open} needs and the loop must not wait for, such as reading files. */
+    default CompletableFuture<?> prepare() {
+        return CompletableFuture.completedFuture(null);
     }
 
     ManagedChannel open(ServerAddress address);

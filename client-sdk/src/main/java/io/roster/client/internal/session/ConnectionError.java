@@ -3,6 +3,7 @@
 package io.roster.client.internal.session;
 
 import io.grpc.Status;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,9 @@ final class ConnectionError {
 
     /** How Netty's NotSslRecordException begins; a dump of the packet follows. The class may be relocated. */
     private static final String NOT_TLS = "not an SSL/TLS record";
+
+    /** BoringSSL, which the server uses on Linux, sends this alert for a client certificate of an unknown CA. */
+    private static final String UNSPECIFIC_ALERT = "fatal alert: internal_error";
 
     /** Limits the text, because TLS errors may contain the bytes of a packet. */
     private static final int MAX_CHARS = 300;
@@ -46,11 +50,25 @@ final class ConnectionError {
         }
         if (causes.stream().anyMatch(SSLException.class::isInstance)) {
             boolean isAboutCertificate = causes.stream().anyMatch(CertificateException.class::isInstance);
-            return "TLS error: " + (isAboutCertificate ? "certificate not trusted: " : "")
-                    + firstLine(causes.get(causes.size() - 1).getMessage());
+            String reason = firstLine(causes.get(causes.size() - 1).getMessage());
+            return "TLS error: " + (isAboutCertificate ? "certificate not trusted: " : "") + reason
+                    + (reason.endsWith(UNSPECIFIC_ALERT) ? "; the server may not trust the client's certificate" : "")
+                    + missingModule();
         }
         return status.getCode() + " " + description
                 + (causes.isEmpty() ? "" : ": " + firstLine(causes.get(0).getMessage()));
+    }
+
+    /** What to append to the error of a connection in plain text. A server with TLS closes it without a word. */
+    static String adviceWithoutTls(String error) {
+        return error.endsWith("Network closed for unknown reason") ? "; the server may require TLS" : "";
+    }
+
+    /** What to append to a TLS error if the runtime has no elliptic curves, which each handshake needs. */
+    static String missingModule() {
+        return Security.getAlgorithms("KeyFactory").contains("EC")
+                ? ""
+                : "; this Java runtime lacks the module jdk.crypto.ec";
     }
 
     /** The lines after the first one list the handlers of the channel. */

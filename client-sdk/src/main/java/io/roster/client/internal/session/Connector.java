@@ -160,6 +160,30 @@ public final class Connector implements Session.Owner {
         if (isClosing || candidate != null) {
             return;
         }
+        CompletableFuture<?> prepared = target.channels().prepare();
+        if (prepared.isDone()) {
+            openNextGiven();
+            return;
+        }
+        EventLoop.Timer timeout = loop.schedule(Session.CONNECT_TIMEOUT_MS, this::onPrepared);
+        retry = timeout;
+        var unused = prepared.thenRun(() -> loop.execute(() -> {
+            if (timeout.equals(retry)) {
+                onPrepared();
+            }
+        }));
+    }
+
+    /** Also runs if the preparation hangs, as on a lost network drive. */
+    private void onPrepared() {
+        cancel(retry);
+        retry = null;
+        if (!isClosing && candidate == null) {
+            openNextGiven();
+        }
+    }
+
+    private void openNextGiven() {
         ServerAddress address = target.servers().get(nextGiven);
         nextGiven = (nextGiven + 1) % target.servers().size();
         givenAttempts++;
@@ -344,6 +368,9 @@ public final class Connector implements Session.Owner {
                 ? "disconnected from "
                 : session == current ? "lost the connection to " : "cannot connect to ";
         String error = event + session.address() + ": " + cause;
+        if (session == candidate && target.channels() == ChannelFactory.PLAINTEXT) {
+            error += ConnectionError.adviceWithoutTls(cause);
+        }
         if (session == current) {
             log.info("{}", error);
             current = null;

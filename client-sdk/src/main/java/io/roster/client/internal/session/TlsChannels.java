@@ -8,7 +8,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import java.io.ByteArrayInputStream;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,15 +39,14 @@ public final class TlsChannels implements ChannelFactory {
         return new TlsChannels(context -> {});
     }
 
-    /** Trusts the CAs in a PEM file. */
-    public static TlsChannels of(byte[] authorities) {
-        return new TlsChannels(context -> context.trustManager(new ByteArrayInputStream(authorities)));
+    /** Trusts these CAs. */
+    static TlsChannels of(X509Certificate[] authorities) {
+        return new TlsChannels(context -> context.trustManager(authorities));
     }
 
     /** Also presents a certificate. */
-    public static TlsChannels of(byte[] certificate, byte[] key, byte[] authorities) {
-        return new TlsChannels(context -> context.trustManager(new ByteArrayInputStream(authorities))
-                .keyManager(new ByteArrayInputStream(certificate), new ByteArrayInputStream(key)));
+    static TlsChannels of(X509Certificate[] chain, PrivateKey key, X509Certificate[] authorities) {
+        return new TlsChannels(context -> context.trustManager(authorities).keyManager(key, chain));
     }
 
     /** Uses the first X.509 manager of each array, as the JDK does. */

@@ -8,14 +8,11 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Security;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -32,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 record PemFile(String setting, Path path, byte @Nullable [] content) {
 
     private static final int MAX_BYTES = 1 << 20;
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-    private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN (\\w+ PRIVATE KEY)-----");
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----([^-]+)-----END \\1-----");
+    private static final Pattern ENCRYPTED_KEY =
+            Pattern.compile("-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: *4, *ENCRYPTED");
     private static final Pattern NO_CERTIFICATE =
             Pattern.compile("(?s)-----BEGIN ([A-Z ]*(?:PRIVATE KEY|PARAMETERS))-----.*?-----END \\1-----\\s*");
-    private static final byte[] CHALLENGE = {1, 2, 3, 4, 5, 6, 7, 8};
     private static final String CERTIFICATES = "certificates in PEM";
-    private static final String PRIVATE_KEY = "a private key in PEM, unencrypted PKCS #8";
+    private static final String PRIVATE_KEY = "an unencrypted private key in PEM: PKCS #1, SEC 1 or PKCS #8";
 
     PemFile(String setting, Path path) {
         this(setting, path, null);
@@ -67,60 +65,29 @@ record PemFile(String setting, Path path, byte @Nullable [] content) {
 
     /** Reads the private key of the file, which must belong to a certificate. */
     PrivateKey privateKeyOf(X509Certificate certificate, Path certificateFile) throws UnusableFileException {
-        PrivateKey key = privateKey();
-        if (!match(certificate, key)) {
-            throw unusable("does not match the certificate", "the key of " + certificateFile);
+        try {
+            return PrivateKeys.matching(certificate.getPublicKey(), encodedKey())
+                    .orElseThrow(() -> unusable("does not match the certificate", "the key of " + certificateFile));
+        } catch (GeneralSecurityException unknownAlgorithm) {
+            String algorithms = Security.getAlgorithms("KeyFactory").contains("EC")
+                    ? "RSA, EC or EdDSA"
+                    : "RSA, because this Java runtime lacks the module jdk.crypto.ec";
+            throw unusable("contains an unreadable private key", PRIVATE_KEY + "; " + algorithms);
         }
-        return key;
     }
 
-    private PrivateKey privateKey() throws UnusableFileException {
+    private byte[] encodedKey() throws UnusableFileException {
         String pem = new String(bytes(PRIVATE_KEY), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(pem);
         if (!key.find()) {
-            Matcher other = OTHER_KEY.matcher(pem);
-            throw other.find()
-                    ? unusable(
-                            "contains an " + other.group(1),
-                            PRIVATE_KEY + ", as written by openssl pkcs8" + " -topk8 -nocrypt")
+            throw ENCRYPTED_KEY.matcher(pem).find()
+                    ? unusable("contains an encrypted private key", "an unencrypted one, as openssl pkey writes it")
                     : unusable("contains no private key", PRIVATE_KEY);
         }
-        PKCS8EncodedKeySpec encoded;
         try {
-            encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.group(1)));
+            return Base64.getMimeDecoder().decode(key.group(2));
         } catch (IllegalArgumentException notBase64) {
             throw unusable("contains an unreadable private key", PRIVATE_KEY);
-        }
-        for (String algorithm : new String[] {"RSA", "EC", "EdDSA"}) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
-            } catch (GeneralSecurityException another) {
-                // The encoding contains the algorithm, but the JDK has no way to detect it: try the next one.
-            }
-        }
-        String algorithms = Security.getAlgorithms("KeyFactory").contains("EC")
-                ? "RSA, EC or EdDSA"
-                : "RSA, because this Java runtime lacks the module jdk.crypto.ec";
-        throw unusable("contains an unreadable private key", PRIVATE_KEY + ", " + algorithms);
-    }
-
-    private static boolean match(X509Certificate certificate, PrivateKey key) {
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> "EdDSA";
-        };
-        try {
-            Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(key);
-            signing.update(CHALLENGE);
-            byte[] signed = signing.sign();
-            Signature verifying = Signature.getInstance(algorithm);
-            verifying.initVerify(certificate.getPublicKey());
-            verifying.update(CHALLENGE);
-            return verifying.verify(signed);
-        } catch (GeneralSecurityException differentAlgorithms) {
-            return false;
         }
     }
 

@@ -18,6 +18,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,18 @@ class ServerTlsTest {
     @Test
     void theCertificateOfTheFilesIsUsed() throws IOException {
         assertThat(certificateOf(open())).isEqualTo("CN=first");
+    }
+
+    @Test
+    void aKeyInSec1IsAccepted() throws IOException {
+        TestCertificates.Issued issued = authority.issue("CN=second");
+        issued.certificateIn(certificate);
+        try (JcaPEMWriter pem = new JcaPEMWriter(Files.newBufferedWriter(key))) {
+            pem.writeObject(issued.keys().getPrivate());
+        }
+
+        assertThat(key).content().startsWith("-----BEGIN EC PRIVATE KEY-----");
+        assertThat(certificateOf(open())).isEqualTo("CN=second");
     }
 
     @Test
@@ -119,8 +132,8 @@ class ServerTlsTest {
         refused("tls-cert", "server.pem");
         Files.copy(full, certificate, StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(key, "-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n");
-        refused("tls-key", "contains an RSA PRIVATE KEY");
-        Files.writeString(key, "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
+        refused("tls-key", "does not match the certificate");
+        Files.writeString(key, "-----BEGIN PRIVATE KEY-----\nAAAAA\n-----END PRIVATE KEY-----\n");
         refused("tls-key", "contains an unreadable private key");
         Files.writeString(key, pem);
         refused("tls-key", "contains no private key");

@@ -38,10 +38,7 @@ public final class ConnectionOptions {
             description = "Connect with mutual TLS, and present the certificate chain in this file (PEM). Needs --key.")
     private @Nullable InputFile certificate;
 
-    @Option(
-            names = "--key",
-            paramLabel = "FILE",
-            description = "The private key for --cert (PEM, unencrypted PKCS #8).")
+    @Option(names = "--key", paramLabel = "FILE", description = "The private key for --cert (PEM, unencrypted).")
     private @Nullable InputFile key;
 
     @Option(
