@@ -5,6 +5,7 @@ package io.roster.server.cluster.rpc;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.proto.cluster.v1.FeedMessage;
 import io.roster.server.cluster.member.Member;
@@ -15,6 +16,7 @@ import io.roster.server.transport.ConnectionLimit;
 import io.roster.server.transport.netty.HeaderTableLimit;
 import io.roster.server.transport.netty.NettyEventLoops;
 import io.roster.server.transport.netty.NewConnections;
+import io.roster.server.transport.netty.RejectedCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -80,7 +82,7 @@ public final class ClusterPort {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(bind)
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
-                .channelFactory(() -> HeaderTableLimit.addToAccepted(loops.newListener(limit, new NewConnections())))
+                .channelFactory(() -> newListener(limit))
                 .directExecutor()
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .keepAliveTime(PING_EVERY_S, TimeUnit.SECONDS)
@@ -99,6 +101,12 @@ public final class ClusterPort {
         }
         server = builder.build().start();
         addresses.onBound(bind.getAddress(), startMs);
+    }
+
+    private ServerChannel newListener(ConnectionLimit limit) {
+        ServerChannel listener = loops.newListener(limit, new NewConnections());
+        listener.pipeline().addLast(new RejectedCertificates("the cluster port"));
+        return HeaderTableLimit.addToAccepted(listener);
     }
 
     /** Asks members for their versions. Completes when {@link #checkReleases} has all the answers that it can need. */

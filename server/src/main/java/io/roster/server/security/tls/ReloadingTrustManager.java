@@ -66,7 +66,11 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
-        current.checkClientTrusted(chain, authType, engine);
+        try {
+            current.checkClientTrusted(chain, authType, engine);
+        } catch (CertificateException rejection) {
+            throw new RejectedCertificateException(chain[0], rejection);
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.server.transport.PlainTextClients;
 import io.roster.server.transport.netty.FirstBytes;
 import io.roster.server.transport.netty.NettyEventLoops;
+import io.roster.server.transport.netty.RejectedCertificates;
 import io.roster.server.transport.netty.TlsContexts;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class TlsConnections extends ChannelInboundHandlerAdapter {
     private final SslContext tls;
     private final @Nullable PlainTextClients plainText;
     private final NettyEventLoops loops;
+    private final RejectedCertificates rejected = new RejectedCertificates("the gRPC port");
 
     /** @param plainText null if clients must use TLS */
     TlsConnections(SslContext tls, @Nullable PlainTextClients plainText, NettyEventLoops loops) {
@@ -44,6 +46,7 @@ final class TlsConnections extends ChannelInboundHandlerAdapter {
                 .addLast(
                         TlsContexts.handler(tls, plainText, connection),
                         new FirstBytes((isHttp2, proceed) -> pass(context.channel(), connection, context, proceed)));
+        rejected.watch(connection);
         loops.group().register(connection);
     }
 

@@ -13,6 +13,7 @@ import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.FirstBytes;
 import io.roster.server.transport.netty.Http2Server;
+import io.roster.server.transport.netty.RejectedCertificates;
 import io.roster.server.transport.netty.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
 
     private final PortConfig port;
     private final @Nullable SslContext tls;
+    private final RejectedCertificates rejected = new RejectedCertificates("the main port");
     private final HttpDecoderConfig decoding;
     private final HttpConnections connections;
     private final RequestHandler handler;
@@ -51,6 +53,7 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
         connection.config().setRecvByteBufAllocator(size);
         if (tls != null) {
             pipeline.addLast(TlsContexts.handler(tls, port.plainText(), connection));
+            rejected.watch(connection);
         }
         // From the start, so that a connection which says nothing is closed like an idle one.
         RequestDecoder decoder = new RequestDecoder(decoding);
