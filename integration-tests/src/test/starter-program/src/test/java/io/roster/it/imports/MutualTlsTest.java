@@ -10,6 +10,7 @@ import io.roster.junit.RosterExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
@@ -27,6 +28,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** Applications with SSL bundles, and servers that require a client certificate. All certificates are self-signed. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -59,7 +61,7 @@ class MutualTlsTest {
 
     @Test
     void importsAndRegistrationFollowARenewedPemBundle(@TempDir Path mounted, CapturedOutput output) throws Exception {
-        install("first", mounted);
+        mount(mounted, "first", "first");
         RosterExtension first = server("first");
         RosterExtension second = server("second").with("port", first.port());
         first.beforeAll(owner);
@@ -70,16 +72,17 @@ class MutualTlsTest {
                 bundle + "truststore.certificate=file:" + mounted.resolve("tls.pem"),
                 bundle + "keystore.certificate=file:" + mounted.resolve("tls.pem"),
                 bundle + "keystore.private-key=file:" + mounted.resolve("tls.key"),
+                bundle + "keystore.verify-keys=true",
                 bundle + "reload-on-update=true",
                 "spring.ssl.bundle.watch.file.quiet-period=100ms")) {
             assertThat(limit(context)).isEqualTo(1);
 
-            Files.writeString(mounted.resolve("tls.key"), "half written");
-            // Spring Boot 3.2.0 reads the files itself, and never passes the broken bundle on.
+            mount(mounted, "second", "first");
+            // Spring may read the files itself, and never pass the broken bundle on.
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(output).containsAnyOf("the previous certificates", "SSL reload error"));
 
-            install("second", mounted);
+            mount(mounted, "second", "second");
             first.afterAll(owner);
             second.beforeAll(owner);
             publish(second, "second", "shop.limit: 2");
@@ -158,9 +161,23 @@ class MutualTlsTest {
         return context.getBean(ImportsTest.Shop.class).getLimit();
     }
 
-    private static void install(String name, Path mounted) throws IOException {
-        for (String extension : List.of(".pem", ".key")) {
-            Files.write(mounted.resolve("tls" + extension), Files.readAllBytes(folder.resolve(name + extension)));
+    /** Swaps one symbolic link, as Kubernetes does when it updates a Secret. */
+    private static void mount(Path mounted, String certificate, String key) throws IOException {
+        Path version = Files.createTempDirectory(mounted, "..");
+        Files.copy(folder.resolve(certificate + ".pem"), version.resolve("tls.pem"));
+        Files.copy(folder.resolve(key + ".key"), version.resolve("tls.key"));
+        Path data = mounted.resolve("..data");
+        Path previous = Files.exists(data) ? data.toRealPath() : null;
+        Files.move(
+                Files.createSymbolicLink(mounted.resolve("..data_tmp"), version.getFileName()),
+                data,
+                StandardCopyOption.ATOMIC_MOVE);
+        if (previous == null) {
+            for (String file : List.of("tls.pem", "tls.key")) {
+                Files.createSymbolicLink(mounted.resolve(file), Path.of("..data", file));
+            }
+        } else {
+            FileSystemUtils.deleteRecursively(previous);
         }
     }
 
