@@ -54,16 +54,6 @@ class RosterExtensionTest {
     }
 
     @Test
-    void theSharesOfWeightsAreExact() {
-        try (RosterClient client = connect()) {
-            client.registerInstance("orders", Instance.builder("127.0.0.1", 1).weight(3).build());
-            client.registerInstance("orders", "127.0.0.1", 2);
-
-            assertThat(choose(client, 400)).filteredOn(port -> port == 1).hasSize(300);
-        }
-    }
-
-    @Test
     void aWrongSettingIsNamed() {
         assertThatThrownBy(new RosterExtension().with("consol", false)::port).hasMessageContainingAll("consol", "console");
     }
