@@ -5,7 +5,8 @@ SPDX-License-Identifier: Apache-2.0
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.roster</groupId>
@@ -22,6 +23,17 @@ SPDX-License-Identifier: Apache-2.0
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${repository.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${repository.url}</url>
+    <connection>scm:git:${repository.url}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The Roster authors</name>
+      <url>${repository.url}</url>
+    </developer>
+  </developers>
 
   <modules>
     <module>proto</module>
@@ -39,6 +51,8 @@ SPDX-License-Identifier: Apache-2.0
   </modules>
 
   <properties>
+    <!-- Where the sources are. The release workflow sets it for the poms in target/release/maven. -->
+    <repository.url></repository.url>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -116,6 +130,7 @@ SPDX-License-Identifier: Apache-2.0
     <roster.seed>1</roster.seed>
     <roster.tries>1</roster.tries>
     <cyclonedx.skip>true</cyclonedx.skip>
+    <sbom.tools>${maven.multiModuleProjectDirectory}/server/release/sbom</sbom.tools>
     <spotless.check.skip>true</spotless.check.skip>
     <!-- Whether to leave out the benchmark harness, target/roster-bench.jar; see the profile bench. -->
     <bench.skip>true</bench.skip>
@@ -478,6 +493,22 @@ SPDX-License-Identifier: Apache-2.0
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.3</version>
+          <!-- For the modules whose jars contain libraries. DescribeLibraries completes the result. -->
+          <executions>
+            <execution>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <outputName>maven-sbom</outputName>
+                <outputFormat>json</outputFormat>
+                <schemaVersion>1.5</schemaVersion>
+                <includeTestScope>false</includeTestScope>
+                <skipAttach>true</skipAttach>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
 
         <plugin>

@@ -16,6 +16,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-client</artifactId>
   <name>Roster Client SDK</name>
+  <description>The Java client of Roster, for service discovery and configuration.</description>
 
   <properties>
     <docs.skip>false</docs.skip>

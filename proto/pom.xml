@@ -16,6 +16,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-proto</artifactId>
   <name>Roster Client Protocols</name>
+  <description>The generated gRPC classes of the API of Roster.</description>
 
   <properties>
     <docs.skip>false</docs.skip>
@@ -71,13 +72,17 @@ SPDX-License-Identifier: Apache-2.0
         </executions>
       </plugin>
 
-      <!-- The comments are in the .proto files and the sources. -->
+      <!-- Only the services. The pages of all messages would be larger than the jar, and the .proto files have their comments. -->
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <executions>
           <execution>
             <id>javadoc</id>
-            <phase>none</phase>
+            <configuration>
+              <sourceFileIncludes>
+                <sourceFileInclude>**/*Grpc.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -412,6 +412,14 @@ SPDX-License-Identifier: Apache-2.0
             </goals>
             <configuration>
               <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <exec unless:true="${cyclonedx.skip}"
+                      executable="${java.home}/bin/java" dir="${project.build.directory}" logError="true" failonerror="true">
+                  <arg line="-XX:TieredStopAtLevel=1 -cp"/>
+                  <arg value="${com.google.code.gson:gson:jar}"/>
+                  <arg value="${sbom.tools}/DescribeLibraries.java"/>
+                  <arg value="${sbom.tools}/nested-libraries.txt"/>
+                  <arg line="shaded/roster-server.jar maven-sbom.json roster.cdx.json"/>
+                </exec>
                 <!-- The command line of a running server. -->
                 <copy file="src/main/scripts/roster" tofile="${project.build.directory}/roster"/>
                 <chmod file="${project.build.directory}/roster" perm="755"/>
@@ -456,21 +464,6 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <outputName>roster-server-sbom</outputName>
-              <outputFormat>json</outputFormat>
-              <schemaVersion>1.5</schemaVersion>
-              <includeTestScope>false</includeTestScope>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -15,6 +15,30 @@ It has no parent: projects that import it would get the versions of all librarie
   <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Roster BOM</name>
+  <description>The versions of Roster's libraries.</description>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
+  <url>${repository.url}</url>
+  <scm>
+    <url>${repository.url}</url>
+    <connection>scm:git:${repository.url}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The Roster authors</name>
+      <url>${repository.url}</url>
+    </developer>
+  </developers>
+
+  <properties>
+    <!-- Where the sources are. The release workflow sets it for the poms in target/release/maven. -->
+    <repository.url></repository.url>
+  </properties>
 
   <dependencyManagement>
     <dependencies>

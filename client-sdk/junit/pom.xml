@@ -17,6 +17,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-junit</artifactId>
   <name>Roster JUnit Extension</name>
+  <description>Starts a Roster server in JUnit tests.</description>
 
   <properties>
     <docs.skip>false</docs.skip>

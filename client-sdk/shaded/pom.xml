@@ -17,6 +17,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-client-shaded</artifactId>
   <name>Roster Client SDK (Shaded)</name>
+  <description>The Java client of Roster, with relocated copies of gRPC and protobuf.</description>
 
   <dependencies>
     <!-- Optional: it is inside of this jar. -->
@@ -151,6 +152,43 @@ SPDX-License-Identifier: Apache-2.0
               </target>
             </configuration>
           </execution>
+          <!-- The other libraries in this jar have the Apache License 2.0, whose text gRPC's jar brings. -->
+          <execution>
+            <id>add-licenses</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="../../server/release/licenses/protobuf-java/LICENSE"
+                      tofile="${project.build.outputDirectory}/META-INF/license/LICENSE.protobuf-java.txt"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>describe-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${cyclonedx.skip}</skip>
+              <target>
+                <exec executable="${java.home}/bin/java" dir="${project.build.directory}" logError="true" failonerror="true">
+                  <arg line="-XX:TieredStopAtLevel=1 -cp"/>
+                  <arg value="${com.google.code.gson:gson:jar}"/>
+                  <arg value="${sbom.tools}/DescribeLibraries.java"/>
+                  <arg value="${sbom.tools}/nested-libraries.txt"/>
+                  <arg line="${project.build.finalName}.jar maven-sbom.json ${project.artifactId}.cdx.json"/>
+                  <!-- The same libraries as in the excludes of the artifactSet. -->
+                  <arg line="pkg:maven/org.slf4j/ pkg:maven/org.jspecify/ pkg:maven/org.codehaus.mojo/animal-sniffer-annotations@"/>
+                  <arg line="pkg:maven/com.google.android/annotations@ pkg:maven/com.google.code.findbugs/jsr305@"/>
+                </exec>
+                <attachartifact file="${project.build.directory}/${project.artifactId}.cdx.json" classifier="sbom" type="cdx.json"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>attach-docs</id>
             <phase>${docs.phase}</phase>
@@ -169,6 +207,10 @@ SPDX-License-Identifier: Apache-2.0
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -17,6 +17,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <artifactId>roster-spring-boot-starter</artifactId>
   <name>Roster Spring Boot Starter</name>
+  <description>Registration, discovery and configuration with Roster for Spring Boot.</description>
 
   <properties>
     <docs.skip>false</docs.skip>

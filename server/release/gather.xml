@@ -22,12 +22,10 @@ The archive also gets target/archive, so that the manual can be followed without
     <fixcrlf file="../src/main/scripts/roster.cmd" destdir="target/root/bin" eol="crlf"/>
     <copy file="../target/roster-server.jar" todir="target/root/lib"/>
     <copy file="../../LICENSE" todir="target/root"/>
-    <copy file="../target/roster-server-sbom.json" tofile="target/root/sbom.json"/>
-    <exec executable="${java.home}/bin/java" logError="true" failonerror="true">
-      <arg line="-XX:TieredStopAtLevel=1 -cp target/root/lib/roster-server.jar sbom/AddNestedLibraries.java"/>
-      <arg line="sbom/nested-libraries.txt target/root/lib/roster-server.jar target/root/sbom.json"/>
-    </exec>
-    <copy file="target/root/sbom.json" tofile="${release}/roster-${version}.cdx.json"/>
+    <!-- Scanners recognize an SBOM by this suffix. Releases before 0.9 had only the second name. -->
+    <copy file="../target/roster.cdx.json" todir="target/root"/>
+    <copy file="../target/roster.cdx.json" tofile="target/root/sbom.json"/>
+    <copy file="../target/roster.cdx.json" tofile="${release}/roster-${version}.cdx.json"/>
     <echo file="target/root/VERSION" message="${version}+${commit}&#10;"/>
     <copy todir="target/root/licenses" includeEmptyDirs="false">
       <fileset dir="target/licenses"/>
@@ -102,6 +100,7 @@ The archive also gets target/archive, so that the manual can be followed without
       <fileset dir="chart"/>
       <filterset refid="build"/>
     </copy>
+    <replace file="target/chart/values.yaml" token="repository: roster" value="repository: ${image}" encoding="UTF-8"/>
   </target>
 
   <target name="example">
@@ -133,6 +132,9 @@ The archive also gets target/archive, so that the manual can be followed without
     <artifact name="roster-client-shaded" module="client-sdk/shaded"/>
     <artifact name="roster-spring-boot-starter" module="client-sdk/spring-boot-starter"/>
     <artifact name="roster-junit" module="client-sdk/junit"/>
+    <replace dir="${release}/maven" includes="**/*.pom" token="$${repository.url}" value="${url}" encoding="UTF-8"/>
+    <copy file="../../client-sdk/shaded/target/roster-client-shaded.cdx.json"
+          tofile="${release}/maven/io/roster/roster-client-shaded/${version}/roster-client-shaded-${version}-sbom.cdx.json"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
       <fileset dir="${release}/maven"/>
     </checksum>

@@ -21,6 +21,8 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <release>${maven.multiModuleProjectDirectory}/target/release</release>
+    <!-- The default image of the chart. The release workflow sets the one that it publishes. -->
+    <image.repository>roster</image.repository>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -247,6 +249,8 @@ SPDX-License-Identifier: Apache-2.0
                 <ant antfile="gather.xml">
                   <property name="release" value="${release}"/>
                   <property name="version" value="${project.version}"/>
+                  <property name="url" value="${repository.url}"/>
+                  <property name="image" value="${image.repository}"/>
                 </ant>
               </target>
             </configuration>

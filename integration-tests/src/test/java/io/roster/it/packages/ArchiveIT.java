@@ -164,7 +164,7 @@ class ArchiveIT {
 
         assertThat(version).hasLineCount(1);
         assertThat(new ObjectMapper()
-                        .readTree(folder.resolve(HOME + "/sbom.json").toFile())
+                        .readTree(folder.resolve(HOME + "/roster.cdx.json").toFile())
                         .findValuesAsText("purl"))
                 .filteredOn(url -> url.contains("/io.netty/") && !url.contains("tcnative"))
                 .isNotEmpty()
@@ -234,7 +234,7 @@ class ArchiveIT {
     @Test
     void eachLibraryHasItsLicence() throws Exception {
         JsonNode libraries = new ObjectMapper()
-                .readTree(folder.resolve(HOME + "/sbom.json").toFile())
+                .readTree(folder.resolve(HOME + "/roster.cdx.json").toFile())
                 .get("components");
         List<String> texts = List.of(folder.resolve(HOME + "/licenses").toFile().list());
 

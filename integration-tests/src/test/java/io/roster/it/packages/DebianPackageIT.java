@@ -115,6 +115,7 @@ class DebianPackageIT {
                         "zsh/vendor-completions/_roster",
                         "fish/vendor_completions.d/roster.fish",
                         "doc/roster/copyright",
+                        "roster/roster.cdx.json",
                         "roster/sbom.json"))
                 .allSatisfy(file ->
                         assertThat(folder.resolve("root/usr/share/" + file)).isNotEmptyFile());
