@@ -6,6 +6,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # A release runs the gate on its tag.
+  workflow_call:
 
 permissions:
   contents: read
@@ -17,6 +19,7 @@ concurrency:
 jobs:
   quick:
     name: Quick tests on ${{ matrix.os }} with JDK ${{ matrix.java }}
+    if: github.ref_type != 'tag'
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     strategy:
@@ -43,6 +46,7 @@ jobs:
         with:
           # The linters and the format check compare with an earlier release.
           fetch-depth: 0
+          persist-credentials: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -11,6 +11,27 @@ permissions:
   contents: read
 
 jobs:
+  advisories:
+    name: Scan the bundled libraries
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: ./mvnw -B -ntp -q -Prelease package
+      - run: micromamba create -q -y -p "$RUNNER_TEMP/grype" -c conda-forge grype=0.110.0
+      # The server contains all libraries of the shaded SDK, in the same versions.
+      - run: '"$RUNNER_TEMP/grype/bin/grype" --config .github/grype.yaml sbom:server/target/roster.cdx.json'
+
   list:
     name: List the suites
     runs-on: ubuntu-24.04

@@ -14,32 +14,42 @@ defaults:
     # Adds pipefail.
     shell: bash
 
+# The jobs that run Maven get no secret and no token that can write. The three jobs that publish run no build plugin,
+# and do not depend on each other.
 jobs:
+  gate:
+    uses: ./.github/workflows/ci.yml
+
   build:
     name: Build the packages
     runs-on: ubuntu-24.04
     timeout-minutes: 45
+    outputs:
+      version: ${{ steps.names.outputs.version }}
+      image: ${{ steps.names.outputs.image }}
+    env:
+      URL: ${{ github.server_url }}/${{ github.repository }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Check that the tag is the version
+      - name: Check the tag and the changelog
+        id: names
         run: |
-          version=$(sed -n 's/^-Drevision=//p' .mvn/maven.config)
-          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
-            echo "::error::tag: $GITHUB_REF_NAME (expected: v$version, the version in .mvn/maven.config)"
-            exit 1
-          fi
-          echo "VERSION=$version" >>"$GITHUB_ENV"
+          server/release/publish/notes "$GITHUB_REF_NAME" "$URL" >"$RUNNER_TEMP/notes.md"
+          printf '%s\n' "version=${GITHUB_REF_NAME#v}" "image=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT"
+          echo "VERSION=${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
       - name: Build the packages, and try the libraries in a new project
-        run: server/release/check-libraries
+        run: server/release/check-libraries "-Drepository.url=$URL" "-Dimage.repository=$IMAGE"
+        env:
+          IMAGE: ${{ steps.names.outputs.image }}
       - name: Build the image, and restore a backup with it
         run: |
-          docker build -t "roster:$VERSION" target/release
+          docker build -t "roster:$VERSION" --label "org.opencontainers.image.source=$URL" target/release
           server/release/check-image "roster:$VERSION"
           docker save "roster:$VERSION" | gzip >"target/roster-image-$VERSION.tar.gz"
       - name: Check that the archive alone builds an image
@@ -49,20 +59,20 @@ jobs:
           docker run --rm from-archive --version
       - name: Collect the files
         run: |
-          mkdir target/assets
-          cp target/release/roster* target/roster-image-* target/assets
-          cd target/assets
+          mkdir -p target/publish/assets
+          cp -R target/release/maven "$RUNNER_TEMP/notes.md" target/publish
+          cp target/release/roster* target/roster-image-* target/publish/assets
+          cd target/publish/assets
           sha256sum roster* >SHA256SUMS
       - uses: actions/upload-artifact@v4
         with:
           name: packages
-          path: target/assets
+          path: target/publish
           if-no-files-found: error
 
-  # A separate job, so that the build's plugins never have a token that can write.
-  draft:
-    name: Draft the release
-    needs: build
+  release:
+    name: Publish the release
+    needs: [gate, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -71,7 +81,52 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: packages
-      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Roster ${GITHUB_REF_NAME#v}" --notes '' ./*
+      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "Roster $VERSION" --notes-file notes.md assets/*
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          VERSION: ${{ needs.build.outputs.version }}
+
+  containers:
+    name: Publish the image and the chart
+    needs: [gate, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      # The scripts come from the tag, because a build plugin could have changed a copy in the artifact.
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: target
+      - run: server/release/publish/containers target/assets "$VERSION" "$IMAGE"
+        env:
+          VERSION: ${{ needs.build.outputs.version }}
+          IMAGE: ${{ needs.build.outputs.image }}
+          REGISTRY_USER: ${{ github.actor }}
+          REGISTRY_PASSWORD: ${{ github.token }}
+
+  libraries:
+    name: Publish the libraries
+    needs: [gate, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: target
+      - run: server/release/publish/libraries target/maven https://central.sonatype.com
+        env:
+          CENTRAL_USER: ${{ secrets.CENTRAL_USER }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
