@@ -70,6 +70,11 @@ public record ClientFactory(RosterProperties properties, String application, Ros
     }
 
     private void encrypt(RosterClientBuilder client, Supplier<@Nullable SslBundle> renewed) {
+        PemBundleFiles files = details instanceof PropertiesConnectionDetails own ? own.bundleFiles() : null;
+        if (files != null) {
+            files.applyTo(client);
+            return;
+        }
         SslBundle first = details.getSslBundle();
         Path authorities = details.getTlsCa();
         if (first != null) {

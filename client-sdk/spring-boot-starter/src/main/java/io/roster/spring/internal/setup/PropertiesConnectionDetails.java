@@ -15,11 +15,13 @@ public final class PropertiesConnectionDetails implements RosterConnectionDetail
 
     private final RosterProperties properties;
     private final @Nullable ReloadedBundle bundle;
+    private final @Nullable PemBundleFiles bundleFiles;
 
     /** @param bundles the application's bean; without one, the bundle is read once from its properties */
     public PropertiesConnectionDetails(Binder binder, @Nullable SslBundles bundles) {
         properties = RosterProperties.of(binder);
         String name = properties.ssl().bundle();
+        bundleFiles = name == null ? null : PemBundleFiles.of(name, binder);
         if (name == null) {
             bundle = null;
         } else {
@@ -61,5 +63,11 @@ public final class PropertiesConnectionDetails implements RosterConnectionDetail
     @Override
     public @Nullable SslBundle getSslBundle() {
         return bundle == null ? null : bundle.current();
+    }
+
+    /** The files of the SSL bundle, if the SDK reads them itself. */
+    @Nullable
+    PemBundleFiles bundleFiles() {
+        return bundleFiles;
     }
 }

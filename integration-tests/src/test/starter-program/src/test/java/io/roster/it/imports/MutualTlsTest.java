@@ -21,6 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -59,9 +61,15 @@ class MutualTlsTest {
     @ImportAutoConfiguration(SslAutoConfiguration.class)
     static class Bundles {}
 
-    @Test
-    void importsAndRegistrationFollowARenewedPemBundle(@TempDir Path mounted, CapturedOutput output) throws Exception {
-        mount(mounted, "first", "first");
+    /** The SDK reads the files itself, unless the key has a password. */
+    @ParameterizedTest
+    @CsvSource({
+        "keystore.verify-keys=false, use the changed TLS files",
+        "keystore.private-key-password=unused, use the updated SSL bundle"
+    })
+    void importsAndRegistrationFollowARenewedPemBundle(
+            String setting, String renewal, @TempDir Path mounted, CapturedOutput output) throws Exception {
+        mount(mounted, "first");
         RosterExtension first = server("first");
         RosterExtension second = server("second").with("port", first.port());
         first.beforeAll(owner);
@@ -72,22 +80,22 @@ class MutualTlsTest {
                 bundle + "truststore.certificate=file:" + mounted.resolve("tls.pem"),
                 bundle + "keystore.certificate=file:" + mounted.resolve("tls.pem"),
                 bundle + "keystore.private-key=file:" + mounted.resolve("tls.key"),
-                bundle + "keystore.verify-keys=true",
+                bundle + setting,
                 bundle + "reload-on-update=true",
                 "spring.ssl.bundle.watch.file.quiet-period=100ms")) {
             assertThat(limit(context)).isEqualTo(1);
 
-            mount(mounted, "second", "first");
-            // Spring may read the files itself, and never pass the broken bundle on.
+            Files.writeString(mounted.resolve("tls.key"), "half written");
+            first.afterAll(owner);
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(output).containsAnyOf("the previous certificates", "SSL reload error"));
 
-            mount(mounted, "second", "second");
-            first.afterAll(owner);
+            mount(mounted, "second");
             second.beforeAll(owner);
             publish(second, "second", "shop.limit: 2");
 
             await().atMost(PATIENCE).until(() -> limit(context) == 2);
+            assertThat(output).contains(renewal);
             try (RosterClient operator = operator(second, "second")) {
                 await().atMost(PATIENCE)
                         .until(() -> operator.getAllInstances("shop").size() == 1);
@@ -162,10 +170,10 @@ class MutualTlsTest {
     }
 
     /** Swaps one symbolic link, as Kubernetes does when it updates a Secret. */
-    private static void mount(Path mounted, String certificate, String key) throws IOException {
+    private static void mount(Path mounted, String name) throws IOException {
         Path version = Files.createTempDirectory(mounted, "..");
-        Files.copy(folder.resolve(certificate + ".pem"), version.resolve("tls.pem"));
-        Files.copy(folder.resolve(key + ".key"), version.resolve("tls.key"));
+        Files.copy(folder.resolve(name + ".pem"), version.resolve("tls.pem"));
+        Files.copy(folder.resolve(name + ".key"), version.resolve("tls.key"));
         Path data = mounted.resolve("..data");
         Path previous = Files.exists(data) ? data.toRealPath() : null;
         Files.move(
