@@ -115,6 +115,18 @@ class CertificateFilesIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ED25519", "RSA-PSS"})
+    void theServerRejectsAKeyThatItsTlsCannotUse(String algorithm) throws Exception {
+        run("openssl genpkey -algorithm " + algorithm + " -out own.key; issue own ca");
+
+        try (RosterProcess server = RosterProcess.launchOn(
+                port, Map.of(), "--tls-cert=" + file("own.crt"), "--tls-key=" + file("own.key"))) {
+            assertThat(server.exitCode()).isEqualTo(2);
+            assertThat(server.output()).anyMatch(line -> line.contains("expected: an RSA or ECDSA key"));
+        }
+    }
+
     @Test
     void theNextConnectionUsesEachRenewedCertificate() throws Exception {
         run("issue second other; issue third ca");

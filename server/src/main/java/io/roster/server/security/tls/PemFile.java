@@ -70,7 +70,7 @@ record PemFile(String setting, Path path, byte @Nullable [] content) {
                     .orElseThrow(() -> unusable("does not match the certificate", "the key of " + certificateFile));
         } catch (GeneralSecurityException unknownAlgorithm) {
             String algorithms = Security.getAlgorithms("KeyFactory").contains("EC")
-                    ? "RSA, EC or EdDSA"
+                    ? "RSA or ECDSA"
                     : "RSA, because this Java runtime lacks the module jdk.crypto.ec";
             throw unusable("contains an unreadable private key", PRIVATE_KEY + "; " + algorithms);
         }

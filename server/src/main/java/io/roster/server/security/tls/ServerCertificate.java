@@ -39,6 +39,10 @@ record ServerCertificate(Path file, List<X509Certificate> chain, String alias, X
         List<X509Certificate> chain = certificateFile.certificates();
         X509Certificate certificate = chain.get(0);
         PrivateKey key = keyFile.privateKeyOf(certificate, certificateFile.path());
+        // BoringSSL, as Netty uses it, would fail each handshake with any other key.
+        if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
+            throw keyFile.unusable("contains an " + key.getAlgorithm() + " key", "an RSA or ECDSA key");
+        }
         try {
             ServerCertificate read =
                     new ServerCertificate(certificateFile.path(), chain, alias, keyManager(alias, chain, key));
