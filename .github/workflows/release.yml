@@ -113,6 +113,8 @@ jobs:
 
   libraries:
     name: Publish the libraries
+    # It holds the secrets, so that workflows on other refs cannot read them.
+    environment: maven-central
     needs: [gate, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
