@@ -28,10 +28,18 @@ final class Activity {
 
     /** Sleeps for at most a window, and counts what is allocated meanwhile, except by threads that start or end. */
     void observe(long ms) {
+        observe(ms, () -> {});
+    }
+
+    /** The same with a task that runs before each second of the sleep. */
+    void observe(long ms, Runnable eachSecond) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long[] ids = threads.getAllThreadIds();
         long[] before = threads.getThreadAllocatedBytes(ids);
-        Uninterruptibles.sleepUninterruptibly(ms, TimeUnit.MILLISECONDS);
+        for (long left = ms; left > 0; left -= 1_000) {
+            eachSecond.run();
+            Uninterruptibles.sleepUninterruptibly(Math.min(left, 1_000), TimeUnit.MILLISECONDS);
+        }
         long[] after = threads.getThreadAllocatedBytes(ids);
         recentBytes -= recentBytes * ms / WINDOW_MS;
         for (int i = 0; i < ids.length; i++) {

@@ -8,15 +8,22 @@ import java.lang.management.ManagementFactory;
 import java.util.stream.Stream;
 
 /**
- * Gives the young generation room in proportion to the live data. A pause takes longer with each connected client, so a
- * large server must pause less often. A JVM option alone would also enlarge a small server. Used by one thread at a time.
+ * Gives the young generation room that grows with the live data, up to a bound. A pause takes longer with each connected
+ * client, so a large server must pause less often. A JVM option alone would also enlarge a small server. Used by one
+ * thread at a time.
  */
 final class HeapGrowth {
     /** About 1,000 connected clients. */
     private static final long LARGE_BYTES = 28L << 20;
 
     /** Each marking grows the heap to 2.5 times its content, which is then below the 45 % at which G1 marks again. */
-    private static final String FREE_PERCENT_IF_LARGE = "60";
+    private static final long MAX_FREE_PERCENT = 60;
+
+    /** The largest young generation that the launcher allows, and half as much again for what survives it. */
+    private static final long MAX_SPARE_BYTES = 384L << 20;
+
+    /** G1 keeps 10 % in reserve, and needs more for what becomes old while it marks. */
+    private static final long MIN_FREE_PERCENT = 25;
 
     private final HotSpotDiagnosticMXBean jvm;
     private final String usualFreePercent;
@@ -33,8 +40,15 @@ final class HeapGrowth {
     /** Sets the share of the heap that the next marking leaves free. */
     void adjust() {
         if (!isChosenByUser) {
-            jvm.setVMOption(UnusedHeap.MIN_FREE, oldBytes() < LARGE_BYTES ? usualFreePercent : FREE_PERCENT_IF_LARGE);
+            long old = oldBytes();
+            jvm.setVMOption(
+                    UnusedHeap.MIN_FREE, old < LARGE_BYTES ? usualFreePercent : String.valueOf(freePercent(old)));
         }
+    }
+
+    static long freePercent(long oldBytes) {
+        long bounded = 100 * MAX_SPARE_BYTES / (oldBytes + MAX_SPARE_BYTES);
+        return Math.max(MIN_FREE_PERCENT, Math.min(MAX_FREE_PERCENT, bounded));
     }
 
     private static long oldBytes() {

@@ -76,8 +76,7 @@ public final class UnusedHeap {
                 Math.max(Long.parseLong(option("MinHeapSize")), Math.min(MAX_USED_BYTES, runtime.totalMemory()));
         int attempts = 0;
         while (true) {
-            growth.adjust();
-            activity.observe(Activity.WINDOW_MS);
+            activity.observe(Activity.WINDOW_MS, growth::adjust);
             if (activity.isIdle() && hasGrown(smallest)) {
                 long size = runtime.totalMemory();
                 shrinkTowards(smallest);

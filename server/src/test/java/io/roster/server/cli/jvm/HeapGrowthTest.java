@@ -34,6 +34,12 @@ class HeapGrowthTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"100, 60", "256, 60", "700, 35", "5000, 25"})
+    void theSpareRoomOfALargeHeapIsBounded(long oldMib, long freePercent) {
+        assertThat(HeapGrowth.freePercent(oldMib << 20)).isEqualTo(freePercent);
+    }
+
+    @ParameterizedTest
     @CsvSource({"-Dnothing,40,60", "-XX:MinHeapFreeRatio=20,20,20", "-XX:MaxHeapFreeRatio=50,40,40"})
     void onlyALargeServerGetsMoreRoomUnlessTheUserHasChosen(String option, String small, String large)
             throws Exception {
