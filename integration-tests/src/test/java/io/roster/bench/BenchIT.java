@@ -73,7 +73,8 @@ class BenchIT {
         JsonNode result = runOne("sdk");
 
         for (String series : List.of("server", "baseline")) {
-            for (String figure : List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "PUSH_CPU")) {
+            for (String figure :
+                    List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "PUSH_CPU", "JOIN_CPU")) {
                 assertThat(rounds(result.path(series), figure)).hasSize(ROUNDS).allMatch(value -> value > 0);
             }
         }

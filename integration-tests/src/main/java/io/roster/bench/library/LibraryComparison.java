@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,8 @@ public final class LibraryComparison {
     public LibraryComparison(Plan plan, @Nullable Path sdkJar) {
         this.plan = plan;
         durationMs = Math.round(1_000 * plan.seconds(1));
-        changes = (int) Math.max(2, durationMs * 2 / 5);
+        // An even number, so that an instance which joins leaves again.
+        changes = 2 * (int) Math.max(1, durationMs / 5);
         Path jars = ProgramFile.directory().resolve(NACOS_JARS).normalize();
         if (!Files.isDirectory(jars)) {
             throw new BenchException("Nacos's client is not in " + jars + " (run: ./mvnw -Pbench -DskipTests package)");
@@ -129,10 +131,8 @@ public final class LibraryComparison {
                 figures.put(each.oneThread(), nanosPerChoice(application, service, 1));
                 figures.put(each.fourThreads(), nanosPerChoice(application, service, 4));
             }
-            push(application, provider);
-            double beforeNs = application.ask("cpu");
-            push(application, provider);
-            figures.put(Figure.PUSH_CPU, (application.ask("cpu") - beforeNs) / changes / 1e3);
+            figures.put(Figure.PUSH_CPU, microsPerPush(application, change -> changeWeight(provider, change)));
+            figures.put(Figure.JOIN_CPU, microsPerPush(application, change -> joinOrLeave(provider, change)));
         }
         return new Round(figures, new Histogram(1));
     }
@@ -144,14 +144,33 @@ public final class LibraryComparison {
         return application.ask(command);
     }
 
-    /** Each change waits for the listener, so that none is merged. The last one makes the weights equal again. */
-    private void push(ApplicationProcess application, RosterClient provider) throws IOException {
-        Instance first = instances(1).get(0);
-        for (int i = 1; i <= changes; i++) {
-            int weight = i == changes ? 1 : 2 + i % 2;
-            provider.registerInstance(
-                    "of-1000", first.toBuilder().weight(weight).build());
-            application.ask("await of-1000");
+    /** The first of two runs warms the JVM up. Each change waits for the listener, so that none is merged. */
+    private double microsPerPush(ApplicationProcess application, IntConsumer change) throws IOException {
+        double beforeNs = 0;
+        for (int run = 0; run < 2; run++) {
+            beforeNs = application.ask("cpu");
+            for (int i = 1; i <= changes; i++) {
+                change.accept(i);
+                application.ask("await of-1000");
+            }
+        }
+        return (application.ask("cpu") - beforeNs) / changes / 1e3;
+    }
+
+    /** The last change makes the weights equal again. */
+    private void changeWeight(RosterClient provider, int change) {
+        int weight = change == changes ? 1 : 2 + change % 2;
+        provider.registerInstance(
+                "of-1000", instances(1).get(0).toBuilder().weight(weight).build());
+    }
+
+    /** Its address sorts into the middle of the list. */
+    private static void joinOrLeave(RosterClient provider, int change) {
+        Address middle = Address.of(500);
+        if (change % 2 == 1) {
+            provider.registerInstance("of-1000", middle.ip(), middle.port() + 1);
+        } else {
+            provider.deregisterInstance("of-1000", middle.ip(), middle.port() + 1);
         }
     }
 }

@@ -7,11 +7,16 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.roster.bench.load.ClientGroup;
 import io.roster.bench.process.ServerData;
 import io.roster.bench.process.Usage;
+import io.roster.bench.wire.ClientLoops;
 import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.WireProtocol;
+import io.roster.proto.v1.ListInstancesRequest;
+import io.roster.proto.v1.RegistryGrpc;
+import io.roster.proto.v1.ServiceRef;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,11 +24,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
  * What an operation costs if there are ten times as many of the things that it touches. Two servers take turns; the second has ten
- * times as much of everything. Used by one thread.
+ * times as much of everything. Each has one event loop, so that an unrelated query has to wait for its longest task.
+ * Used by one thread.
  */
 public final class Tenfold {
 
@@ -31,6 +39,11 @@ public final class Tenfold {
     public static final String NAME = "tenfold";
 
     private static final int TIMES = 10;
+
+    /** Long enough for the server to search for other users of a missing client's addresses. */
+    private static final long GRACE_PERIOD_MS = 1_500;
+
+    private static final long PROBE_PAUSE_NS = 1_000_000;
 
     private final ApiToken token = ApiToken.random();
     private int round;
@@ -43,7 +56,12 @@ public final class Tenfold {
                 users,
                 "{\"tokens\": [{\"name\": \"bench\", \"sha256\": \"" + token.sha256()
                         + "\", \"grants\": [{\"role\": \"operate\", \"namespace\": \"*\"}]}]}");
-        return List.of("--users=" + users, "--max-metadata-length=4096");
+        return List.of(
+                "--users=" + users,
+                "--max-metadata-length=4096",
+                "--event-loops=1",
+                "--self-preservation-window=1000",
+                "--startup-grace=0");
     }
 
     /** The protocol of that user's streams. */
@@ -52,9 +70,10 @@ public final class Tenfold {
     }
 
     /** Measures, and prints each line of a Markdown table when it is known. */
-    public void run(MeasuredServer usual, MeasuredServer large, Plan plan, Consumer<String> lines) {
-        lines.accept("| what, and the operation | usual size | server CPU, us | at ten times the size | ratio |");
-        lines.accept("|---|---|---|---|---|");
+    public void run(MeasuredServer usual, MeasuredServer large, Plan plan, Consumer<String> lines) throws IOException {
+        lines.accept(
+                "| what, and the operation | usual size | server CPU, us | at ten times the size | ratio | longest wait there, ms |");
+        lines.accept("|---|---|---|---|---|---|");
         try (Side small = new Side(usual);
                 Side big = new Side(large)) {
             for (TenfoldCase things : TenfoldCase.values()) {
@@ -80,12 +99,13 @@ public final class Tenfold {
         }
         return String.format(
                 Locale.ROOT,
-                "| %s | %,d | %,.0f | %,.0f | %.1f |",
+                "| %s | %,d | %,.0f | %,.0f | %.1f | %.0f |",
                 things.label,
                 things.usual,
                 Quantiles.median().compute(usualUs),
                 Quantiles.median().compute(largeUs),
-                Quantiles.median().compute(ratios));
+                Quantiles.median().compute(ratios),
+                large.longestWaitMs(() -> large.cpuUs(things, TIMES * things.usual, plan.seconds(0.5))));
     }
 
     /** The connections to one server. */
@@ -95,14 +115,28 @@ public final class Tenfold {
         private final ManagedChannel channel;
         private final TenfoldCase.Api api;
 
-        Side(MeasuredServer server) {
+        /** The probe has a loop of its own, so that it does not wait for the other clients. */
+        private final ClientLoops probeLoop = new ClientLoops(1);
+
+        private final ManagedChannel probeChannel;
+        private final RegistryGrpc.RegistryBlockingStub probe;
+
+        Side(MeasuredServer server) throws IOException {
             Metadata headers = new Metadata();
             headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token.secret());
             this.server = server;
             this.channel = server.loops().openChannel(server.address());
+            this.probeChannel = probeLoop.openChannel(server.address());
+            this.probe = RegistryGrpc.newBlockingStub(probeChannel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
             this.api = new TenfoldCase.Api(
                     ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
-                    server.newClientGroup());
+                    server.newClientGroup(),
+                    new ClientGroup(
+                            new NativeProtocol(Security.of(null, token.secret()), GRACE_PERIOD_MS),
+                            server.address(),
+                            server.loops(),
+                            1));
         }
 
         void fill(TenfoldCase things, int count) {
@@ -122,10 +156,34 @@ public final class Tenfold {
             return (Usage.of(server.pid()).cpuSeconds() - before) * 1e6 / done;
         }
 
+        /** The slowest of a series of queries during some work. It includes GC pauses, so no task of the loop took longer. */
+        double longestWaitMs(Runnable work) {
+            queryNs();
+            CompletableFuture<Void> working = CompletableFuture.runAsync(work, task -> new Thread(task).start());
+            long longestNs = 0;
+            while (!working.isDone()) {
+                longestNs = Math.max(longestNs, queryNs());
+                LockSupport.parkNanos(PROBE_PAUSE_NS);
+            }
+            working.join();
+            return longestNs / 1e6;
+        }
+
+        private long queryNs() {
+            long startNs = System.nanoTime();
+            var unused = probe.listInstances(ListInstancesRequest.newBuilder()
+                    .setService(ServiceRef.newBuilder().setName("unrelated"))
+                    .build());
+            return System.nanoTime() - startNs;
+        }
+
         @Override
         public void close() {
             channel.shutdownNow();
+            probeChannel.shutdownNow();
+            probeLoop.close();
             api.streams().close();
+            api.graceful().close();
         }
     }
 }

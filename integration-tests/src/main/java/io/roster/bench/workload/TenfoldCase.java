@@ -144,6 +144,27 @@ enum TenfoldCase {
             publish(api, "c" + round % count, round);
             var unused = api.configs().list(ListConfigsRequest.getDefaultInstance());
         }
+    },
+
+    SERVICES("services at one address: register, go missing, lose the address to others", 500) {
+        @Override
+        void use(Api api, int count, int round) {
+            new Departures(api, round).ofServices(count);
+        }
+    },
+
+    ADDRESSES("addresses of one client: register, go missing", 1_000) {
+        @Override
+        void use(Api api, int count, int round) {
+            new Departures(api, round).ofAddresses(count);
+        }
+    },
+
+    CLIENTS("clients: connect, register, go missing at once", 500) {
+        @Override
+        void use(Api api, int count, int round) {
+            new Departures(api, round).ofClients(count);
+        }
     };
 
     private static final int DEPTH = 16;
@@ -156,8 +177,12 @@ enum TenfoldCase {
         this.usual = usual;
     }
 
-    /** The ways to one server. */
-    record Api(Channel channel, ClientGroup streams) {
+    /**
+     * The ways to one server.
+     *
+     * @param graceful clients with a grace period
+     */
+    record Api(Channel channel, ClientGroup streams, ClientGroup graceful) {
 
         OperatorGrpc.OperatorBlockingStub operator() {
             return OperatorGrpc.newBlockingStub(channel);
