@@ -4,6 +4,7 @@ package io.roster.it.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.roster.client.RosterClient;
 import io.roster.junit.RosterExtension;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -69,6 +71,9 @@ class MutualTlsTest {
     })
     void importsAndRegistrationFollowARenewedPemBundle(
             String setting, String renewal, @TempDir Path mounted, CapturedOutput output) throws Exception {
+        assumeFalse(
+                setting.contains("password") && SpringBootVersion.getVersion().startsWith("3.2"),
+                "Spring Boot 3.2 does not watch the targets of links");
         mount(mounted, "first");
         RosterExtension first = server("first");
         RosterExtension second = server("second").with("port", first.port());
