@@ -38,7 +38,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -62,14 +61,11 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Measures a registry server, alone or in comparison with another server.",
-        footer = "Progress goes to standard error. For each workload, a table goes to standard output.")
+        usageHelpWidth = 100,
+        footer = Help.FOOTER)
 public final class Main implements Callable<Integer> {
 
-    @Parameters(
-            paramLabel = "WORKLOAD",
-            completionCandidates = WorkloadNames.class,
-            description =
-                    "${COMPLETION-CANDIDATES}, growth, tenfold, all, streams (a short run with 5,000 streams), peers (compares other registries), eureka (polling Eureka clients), sdk (the SDK beside Nacos's Java client), or jmh (micro-benchmarks of the registry core).")
+    @Parameters(paramLabel = "WORKLOAD", description = "One of the workloads below.")
     private String workload = "";
 
     @Option(
@@ -435,13 +431,5 @@ public final class Main implements Callable<Integer> {
     /** Prints a line about each round. */
     static BiConsumer<MeasuredServer, Round> progress(String name) {
         return (server, round) -> System.err.println(name + ' ' + server.name() + "  " + Table.summary(round));
-    }
-
-    /** The names of the workloads, for the help. */
-    static final class WorkloadNames implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Workloads.all().stream().map(Workload::name).iterator();
-        }
     }
 }
