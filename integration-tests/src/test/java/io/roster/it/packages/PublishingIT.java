@@ -48,7 +48,7 @@ class PublishingIT {
     @Test
     void theNotesAreTheSectionOfTheVersion() throws Exception {
         assertThat(notes("v1.2.3", "## 1.2.3").succeeded().strip())
-                .isEqualTo("- A change of [two lines](https://example.com/r/blob/v1.2.3/server/docs/a.md#b).");
+                .isEqualTo("- A change of [two lines](https://example.com/r/blob/v1.2.3/server/docs/upgrading.md#b).");
     }
 
     @ParameterizedTest
@@ -141,7 +141,7 @@ class PublishingIT {
         Files.writeString(Files.createDirectory(folder.resolve(".mvn")).resolve("maven.config"), "-Drevision=1.2.3\n");
         Files.writeString(
                 Files.createDirectory(folder.resolve("server")).resolve("CHANGELOG.md"),
-                heading + "\n\n- A change of\n  [two lines](docs/a.md#b).\n\n## 1.2.2\n\n- An older change.\n");
+                heading + "\n\n- A change of\n  [two lines](docs/upgrading.md#b).\n\n## 1.2.2\n\n- An older change.\n");
         return run(SCRIPTS + "/notes " + tag + " https://example.com/r");
     }
 
