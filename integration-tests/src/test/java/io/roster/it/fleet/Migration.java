@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -198,7 +199,7 @@ final class Migration implements AutoCloseable {
                 .path("nextStep")
                 .asText()
                 .contains(words));
-        JsonNode status = last.get();
+        JsonNode status = Objects.requireNonNull(last.get());
         attempt(() ->
                 assertThat(status.path("nextStep").asText()).as("%s", status).contains(words));
     }
