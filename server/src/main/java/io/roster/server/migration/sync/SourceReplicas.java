@@ -24,7 +24,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the replicas of one service to the source, and keeps them alive. Used by one thread at a time. */
+/**
+ * Writes the replicas of one service to the source, and keeps them alive. Used by one thread at a time.
+ *
+ * <p>Nacos has no conditional write for instances. So while an HTTP client returns to Nacos, its replica can overwrite
+ * a registration of the last two seconds.
+ */
 public final class SourceReplicas {
     /** Nacos 2 and 3 remove an address that has been silent for three minutes, whatever its instances ask for. */
     private static final long RENEW_MS = 45_000;
