@@ -17,7 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the anonymous grants to clients without credentials, and knows which hosts rely on them. Thread: any. */
+/**
+ * Gives the anonymous grants to clients without credentials, and knows which hosts rely on them. Thread: any.
+ *
+ * <p>A server without authentication accepts any password, and gives Nacos clients a placeholder token. A server with
+ * authentication treats that as no token. It usually expires after 10 s, but lasts five hours if Nacos has issued it,
+ * or if the client is the gRPC client for Python. That client, and Java clients before 2.5, keep even a rejected token.
+ */
 public final class AnonymousClients {
 
     /** Enough to work through. Further hosts appear when these have credentials. */

@@ -114,7 +114,8 @@ public final class LoginTokens {
     }
 
     /**
-     * Accepts the tokens of another server from now on.
+     * Accepts the tokens of another server from now on. The key is only in memory: after a restart, this server rejects
+     * these tokens until the other one has connected again.
      *
      * @throws IllegalArgumentException if the key is too short
      */
