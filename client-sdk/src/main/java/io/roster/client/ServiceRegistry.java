@@ -155,6 +155,9 @@ public interface ServiceRegistry {
      * service has no healthy instance, if the client cannot subscribe, or if it follows 500 other lists in this way; see
      * also {@link RosterClientBuilder#implicitSubscriptions}. If the application has subscribed, its list is used.
      *
+     * <p>The result reflects this client's own registrations at once, and those of other clients once the server has
+     * pushed them. While the list {@linkplain InstanceList#isProtected is protected}, all instances count as healthy.
+     *
      * @return the instance, or empty if no healthy instance has a weight above 0
      */
     Optional<Instance> selectOneHealthyInstance(ServiceName service);

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code namespace}, {@code group}: where the service is; by default, the client's namespace and
  *       {@code DEFAULT_GROUP}
  *   <li>{@code cluster}: only instances of these clusters
- *   <li>{@code prefer}: as long as an instance of this cluster can be reached, the others get no calls
+ *   <li>{@code prefer}: as long as an instance of this cluster can be reached, the others get no calls. The first
+ *       calls wait up to 1 s for it. It overrides a provider's policy, but needs {@code roster_weighted} if the channel
+ *       names a policy itself
  *   <li>{@code healthy=false}: includes unhealthy instances
  * </ul>
  *
