@@ -17,6 +17,7 @@ image:
 imagePullSecrets: []
 
 # The objects are named after the release. Set these before you install: helm upgrade keeps the installed names.
+# With an override, Helm needs permission to list StatefulSets.
 # Appended to the name of the release, unless that already contains it.
 nameOverride: ""
 # The whole name. It takes precedence over nameOverride.
@@ -39,7 +40,9 @@ secretKeysSecret: ""
 signOnSecret: ""
 
 # More server settings, named like the options of roster server without the leading dashes.
-# For example, dns-port: 8053 turns DNS on, and also creates the Service NAME-dns.
+# They override the options that the chart sets. If you change a port, applications still use the Service's ports 8848
+# and 9848. dns-port: 8053 turns DNS on, and creates the Service NAME-dns for UDP and TCP. That Service is always
+# internal, because DNS has no authentication.
 settings: {}
 # Kubernetes fields for the server's container and pod. Example: env: [{name: JAVA_OPTS, value: -Xmx512m}].
 env: []
@@ -47,17 +50,20 @@ envFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# Labels for all objects and pods, except the PersistentVolumeClaims.
+# Labels for all objects and pods, except the PersistentVolumeClaims. They are added to the standard app.kubernetes.io
+# labels. Selectors use only the label app.
 commonLabels: {}
+# Labels and annotations for the pods only.
 podLabels: {}
 podAnnotations: {}
 
-# The Service that applications connect to.
+# The Service that applications connect to, with the ports 8848 and 9848.
 service:
   # ClusterIP, NodePort or LoadBalancer.
   type: ClusterIP
   annotations: {}
-# An Ingress for the console and the HTTP APIs.
+# An Ingress for the console and the HTTP APIs. gRPC clients need the Service. Unless insecure is true, the ingress
+# controller must connect to the servers with HTTPS.
 ingress:
   enabled: false
   className: ""
@@ -66,7 +72,8 @@ ingress:
   # Optional. The name of a Secret with the TLS certificate for this host.
   tlsSecret: ""
   annotations: {}
-# A ServiceMonitor that scrapes the servers. It needs the Prometheus Operator.
+# A ServiceMonitor that scrapes each server as the job roster, which the alert rules expect. It needs the Prometheus
+# Operator.
 serviceMonitor:
   enabled: false
   # The name of a Secret whose key "token" holds a Roster token with the role read in all namespaces.
@@ -86,7 +93,7 @@ resources:
     memory: 1Gi
   limits:
     memory: 1Gi
-# The chart adds runAsNonRoot: true if runAsUser is above 0.
+# The chart adds runAsNonRoot: true if runAsUser is above 0. The pods then meet the Pod Security level restricted.
 podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001
