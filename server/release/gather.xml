@@ -41,7 +41,7 @@ The archive also gets target/archive, so that the manual can be followed without
 
   <target name="manual">
     <copy todir="target/root">
-      <fileset dir=".." includes="docs/**, registry/README.md, ARCHITECTURE.md, CHANGELOG.md" excludes="docs/**/target/**"/>
+      <fileset dir=".." includes="docs/**, registry/README.md, ARCHITECTURE.md, CODE-TOUR.md, CHANGELOG.md" excludes="docs/**/target/**"/>
       <fileset dir="archive" includes="README.md"/>
     </copy>
     <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>

@@ -78,8 +78,7 @@ class DocumentationTest {
             "haproxy",
             "corefile",
             "unbound",
-            "promql",
-            "mermaid");
+            "promql");
 
     private static final Pattern PACKAGE_VERSION = Pattern.compile("\\broster(?:-chart)?[-_:](\\d+\\.\\d+\\.\\d+)");
 

@@ -25,7 +25,7 @@ class TutorialFilesTest {
     @Test
     void theListingsAreTheFilesOfTheProject() throws IOException {
         List<Document.Block> listings = Document.read(Tutorial.PAGE).blocks().stream()
-                .filter(block -> !List.of("shell", "text", "mermaid").contains(block.language()))
+                .filter(block -> !List.of("shell", "text").contains(block.language()))
                 .toList();
         assertThat(listings).isNotEmpty();
         for (Document.Block listing : listings) {
