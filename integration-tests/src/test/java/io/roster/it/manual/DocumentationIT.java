@@ -29,8 +29,6 @@ class DocumentationIT {
         return Document.all().stream()
                 .filter(document -> document.blocks().stream()
                         .anyMatch(block -> block.language().equals("sh")))
-                // Its commands take minutes. BenchIT runs every workload.
-                .filter(document -> !document.path().endsWith("BENCHMARKS.md"))
                 // TranslatedPagesTest shows that they have the blocks of their originals.
                 .filter(document -> !document.toString().matches(".*-zh\\.md"))
                 // Its commands need failures, which RunbookIT causes.
