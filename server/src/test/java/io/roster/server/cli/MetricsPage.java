@@ -100,7 +100,7 @@ final class MetricsPage {
 
         | question | metric |
         |---|---|
-        | Is there a [problem](monitoring.md#problems)? | `roster_problem`, `roster_service_unavailable` |
+        | Is there a [problem](problems.md)? | `roster_problem`, `roster_service_unavailable` |
         | How fast do changes reach subscribers? | `roster_push_delay_seconds` |
         | Why were instances removed? | `roster_removed_registrations_total` |
         | Do subscribers confirm deregistrations in time? | `roster_deregistrations_total` |

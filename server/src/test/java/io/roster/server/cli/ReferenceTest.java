@@ -35,6 +35,21 @@ class ReferenceTest {
         check("exit-codes.md", ExitCodesPage.text());
     }
 
+    @Test
+    void theProblemsPageIsCurrent() throws IOException {
+        check("problems.md", ProblemsPage.text());
+    }
+
+    @Test
+    void thePageOfTheStartersPropertiesIsCurrent() throws IOException {
+        check("spring-properties.md", StarterPropertiesPage.text());
+    }
+
+    @Test
+    void thePageOfTheChartsValuesIsCurrent() throws IOException {
+        check("chart-values.md", ChartValuesPage.text());
+    }
+
     private static void check(String name, String text) throws IOException {
         Path page = Path.of("docs", name);
         String expected =

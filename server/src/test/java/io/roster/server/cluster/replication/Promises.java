@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The promises of guarantees.md about the lists of a cluster. Each failure quotes the sentence that was broken. */
+/** The promises of guarantees.md about the lists of a cluster. Each failure names the promise that was broken. */
 final class Promises {
 
     /** Servers have found a way to each other within this time after the last fault. */

@@ -3,8 +3,7 @@
 /**
  * Checks instances by connecting to them.
  *
- * <p>{@code ShardChecks} schedules the checks, and {@code NetworkProber} connects. {@code LostInstances} uses the same
- * probes for crash detection.
+ * <p>{@code ShardChecks} schedules the checks, and {@code NetworkProber} connects. Crash detection uses the same probes.
  */
 @NullMarked
 package io.roster.server.health.probe;
