@@ -8,7 +8,6 @@ from typing import Any
 
 from docutils import nodes
 from sphinx.application import Sphinx
-from sphinx.search.en import SearchEnglish
 
 project = "Roster"
 release = re.findall(r"-Drevision=(\S+)", (Path(__file__).parents[2] / ".mvn/maven.config").read_text("utf-8"))[0]
@@ -22,25 +21,12 @@ suppress_warnings = ["misc.highlighting_failure"]
 
 html_theme = "furo"
 html_title = f"Roster {release}"
+templates_path = ["templates"]
 html_static_path = ["static"]
 html_css_files = ["roster.css"]
 html_copy_source = False
 html_show_copyright = False
 html_use_index = False
-
-
-class SearchWithChinese(SearchEnglish):
-    """Chinese has no spaces between its words, so the index and the query use each pair of adjacent characters."""
-
-    js_splitter_code = r"""
-        var splitQuery = (query) => [
-          ...query.replace(/[\u4e00-\u9fff]/g, ' ').match(/[\p{L}\p{N}_]+/gu) ?? [],
-          ...Array.from(query.matchAll(/(?=([\u4e00-\u9fff]{2}))/g), (pair) => pair[1]),
-        ];
-    """
-
-    def split(self, text: str) -> list[str]:
-        return re.findall(r"[^\W\u4e00-\u9fff]+", text) + re.findall(r"(?=([\u4e00-\u9fff]{2}))", text)
 
 
 def use_github_anchors(_app: Sphinx, page: nodes.document) -> None:
@@ -57,6 +43,5 @@ def set_language(_app: Sphinx, name: str, _template: str, context: dict[str, Any
 
 
 def setup(app: Sphinx) -> None:
-    app.add_search_language(SearchWithChinese)
     app.connect("doctree-read", use_github_anchors, priority=100)
     app.connect("html-page-context", set_language)

@@ -28,14 +28,15 @@ await page.route('**', (route) => {
   return route.abort();
 });
 
-/** Types into the search box, and returns the pages of the first five results. */
+/** Types into the search box, and returns the links to the first five pages and their sections. */
 async function search(words) {
   await page.goto(`${base}index.html`);
   await page.getByPlaceholder('Search').fill(words);
   await page.keyboard.press('Enter');
-  await page.getByText(/Search finished|did not match/).waitFor();
-  const links = await page.locator('ul.search > li > a').evaluateAll((all) => all.map((link) => link.pathname));
-  return links.slice(0, 5).map((link) => link.replace(/.*\/|\.html/g, ''));
+  await page.locator('.pagefind-ui__result-link').first().waitFor();
+  await page.locator('.pagefind-ui__loading').first().waitFor({ state: 'detached' });
+  const links = await page.locator('.pagefind-ui__result-link').evaluateAll((all) => all.map((link) => link.href));
+  return links.map((link) => link.replace(base, ''));
 }
 
 try {
@@ -47,10 +48,12 @@ try {
   await page.getByRole('heading', { name: 'Service discovery' }).waitFor();
 
   for (const [words, expected] of [
-    ['dead instance still listed', 'troubleshooting'],
-    ['restore a backup', 'disaster-recovery'],
-    ['--nacos-grace-period', 'server-settings'],
-    ['回滚', 'tutorial-zh'],
+    ['dead instance still listed', 'troubleshooting.html#dead-instances-are-still-listed'],
+    ['restore a backup', 'disaster-recovery.html'],
+    ['--nacos-grace-period', 'server-settings.html'],
+    ['roster.cache.enabled', 'spring-properties.html'],
+    ['dubbo drain', 'nacos-compatibility.html'],
+    ['回滚', 'tutorial-zh.html'],
   ]) {
     const found = await search(words);
     assert.ok(found.includes(expected), `"${words}" finds ${found}`);

@@ -97,7 +97,12 @@ class SiteIT {
     void aBrokenLinkFailsTheBuild(String suffix, int exitCode, @TempDir Path root) throws Exception {
         copy(root, ".mvn/maven.config", "integration-tests/src/test/cache.sh");
         copy(root, BUILD, "server/site/install-tools", "server/site/requirements.txt");
-        copy(root, "server/site/pages.py", "server/site/conf.py", "server/site/static/roster.css");
+        copy(
+                root,
+                "server/site/pages.py",
+                "server/site/conf.py",
+                "server/site/templates/search.html",
+                "server/site/static/roster.css");
         Files.createDirectories(root.resolve("server/docs"));
         Map<String, String> pages = Map.of(
                 "README.md", "# Roster\n\n[Figures](integration-tests/BENCHMARKS.md" + suffix + ")\n",
