@@ -37,11 +37,14 @@ def use_github_anchors(_app: Sphinx, page: nodes.document) -> None:
             section["ids"].insert(0, slug)
 
 
-def set_language(_app: Sphinx, name: str, _template: str, context: dict[str, Any], _page: object) -> None:
+def prepare_for_search(_app: Sphinx, name: str, _template: str, context: dict[str, Any], _page: object) -> None:
+    """Pagefind needs the language of a page, and finds a section only if its heading has the anchor."""
     if name.endswith("-zh"):
         context["language"] = "zh-CN"
+    if "body" in context:
+        context["body"] = re.sub(r'<section( id="[^"]+")>(\s*(?:<span.*?)?<h\d)', r"<section>\2\1", context["body"])
 
 
 def setup(app: Sphinx) -> None:
     app.connect("doctree-read", use_github_anchors, priority=100)
-    app.connect("html-page-context", set_language)
+    app.connect("html-page-context", prepare_for_search)
