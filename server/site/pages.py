@@ -17,10 +17,10 @@ INDEX = MANUAL / "README.md"
 
 # The pages that have another name on the site, or come from outside the manual.
 RENAMED = {
-    INDEX: "index.md",
-    ROOT / "README.md": "introduction.md",
-    ROOT / "server/CHANGELOG.md": "changelog.md",
-    ROOT / "integration-tests/BENCHMARKS.md": "benchmarks.md",
+    INDEX: "index",
+    ROOT / "README.md": "introduction",
+    ROOT / "server/CHANGELOG.md": "changelog",
+    ROOT / "integration-tests/BENCHMARKS.md": "benchmarks",
 }
 
 # It also matches code, so that text which looks like a link is left alone there.
@@ -34,7 +34,7 @@ class Site:
     def __init__(self, directory: Path, repository: str) -> None:
         self.directory = directory
         self.repository = repository.rstrip("/")
-        self.pages = {page: page.name for page in MANUAL.glob("*.md")} | RENAMED
+        self.pages = {page: page.stem for page in MANUAL.glob("*.md")} | RENAMED
 
     def write(self) -> None:
         self.directory.mkdir(parents=True)
@@ -42,7 +42,7 @@ class Site:
             text = self.text_of(page)
             if page == INDEX:
                 text += navigation(text)
-            (self.directory / name).write_text(text, encoding="utf-8")
+            (self.directory / f"{name}.md").write_text(text, encoding="utf-8")
 
     def text_of(self, page: Path) -> str:
         text = page.read_text(encoding="utf-8")
@@ -54,7 +54,7 @@ class Site:
         if not target.exists():
             sys.exit(f"{page.relative_to(ROOT)} links to {link['path']}, which does not exist.")
         if target in self.pages:
-            return f"[{text}]({self.pages[target]}{anchor})"
+            return f"[{text}]({self.pages[target]}.md{anchor})"
         path = target.relative_to(ROOT).as_posix()
         if link["image"] or (target.is_file() and target.is_relative_to(MANUAL)):
             (self.directory / path).parent.mkdir(parents=True, exist_ok=True)
