@@ -31,24 +31,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SiteIT {
 
     private static final String BUILD = "server/site/build";
-    private static final Path SITE = Document.ROOT.resolve("target/site");
 
     private static final Pattern LINK = Pattern.compile("<(?:a|link|img|script) [^>]*?\\b(?:href|src)=\"([^\":]+)\"");
     private static final Pattern FOREIGN_RESOURCE = Pattern.compile("<(?!a )\\w+ [^>]*?\\b(?:href|src)=\"(\\w+:)?//");
+
+    @TempDir
+    private static Path directory;
 
     private record Result(int exitCode, String output) {}
 
     @BeforeAll
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
-        Result result = run(Document.ROOT, Document.ROOT.resolve(BUILD).toString());
+        Result result = buildInto(site());
         assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     @Test
     void eachLinkLeadsToAFileAndAnAnchorOfTheSite() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path page : filesIn(SITE, ".html")) {
+        for (Path page : filesIn(site(), ".html")) {
             String html = Files.readString(page);
             assertThat(FOREIGN_RESOURCE.matcher(html).find())
                     .as("%s loads something from another host", page)
@@ -56,7 +58,7 @@ class SiteIT {
             for (String link :
                     LINK.matcher(html).results().map(found -> found.group(1)).toList()) {
                 String[] parts = link.replaceFirst("\\?.*", "").split("#", -1);
-                Path target = parts[0].isEmpty() ? page : SITE.resolve(parts[0]);
+                Path target = parts[0].isEmpty() ? page : site().resolve(parts[0]);
                 if (!Files.exists(target) || (parts.length > 1 && !hasAnchor(target, parts[1]))) {
                     broken.add(link + " in " + page.getFileName());
                 }
@@ -70,7 +72,7 @@ class SiteIT {
     void eachPageHasTheNameAndTheAnchorsThatItHasOnGitHub() throws IOException {
         for (Path source : filesIn(Document.MANUAL, ".md")) {
             String name = source.getFileName().toString().replaceFirst("^README\\.", "index.");
-            Path page = SITE.resolve(name.replaceFirst("md$", "html"));
+            Path page = site().resolve(name.replaceFirst("md$", "html"));
             for (String anchor : Document.read(source).anchors()) {
                 assertThat(hasAnchor(page, anchor))
                         .as("#%s in %s", anchor, page)
@@ -85,7 +87,7 @@ class SiteIT {
                 Path.of("."),
                 "node",
                 "src/test/js/site.mjs",
-                SITE.toString(),
+                site().toString(),
                 DebianProgram.find("chromium"),
                 "target/site-pictures");
 
@@ -125,6 +127,25 @@ class SiteIT {
         assertThat(result.output()).contains(exitCode == 0 ? "The site is in" : suffix.substring(1));
     }
 
+    @Test
+    void aDirectoryThatExistsIsLeftAlone(@TempDir Path output) throws Exception {
+        Path page = Files.writeString(output.resolve("index.html"), "mine");
+
+        Result result = buildInto(output);
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("exists already");
+        assertThat(page).hasContent("mine");
+    }
+
+    private static Path site() {
+        return directory.resolve("site");
+    }
+
+    private static Result buildInto(Path output) throws IOException, InterruptedException {
+        return run(Document.ROOT, Document.ROOT.resolve(BUILD).toString(), "--output", output.toString());
+    }
+
     private static void copy(Path root, String... files) throws IOException {
         for (String file : files) {
             Files.createDirectories(root.resolve(file).getParent());
@@ -145,9 +166,9 @@ class SiteIT {
         }
     }
 
-    private static Result run(Path directory, String... command) throws IOException, InterruptedException {
+    private static Result run(Path workingDirectory, String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
+                .directory(workingDirectory.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
