@@ -47,6 +47,9 @@ class NacosFleetIT {
             cluster.kill(round % MEMBERS);
             cluster.restart(round % MEMBERS);
             for (int i = 0; i < MEMBERS; i++) {
+                // A client that moves while it repeats its registrations can forget one: it marks all as missing, and
+                // then takes the former server's last response as a confirmation. So the manual asks for this pause.
+                awaitAllBack(cluster, List.of());
                 cluster.server(i).stop();
                 cluster.restart(i);
             }
