@@ -54,7 +54,7 @@ final class ExitCodesPage {
 
         ## Server
 
-        A server that cannot start prints one line that says what to do, and changes nothing.
+        A server that cannot start prints one line that says what to do. It may already have repaired damaged files.
 
         | code | meaning |
         |---|---|
