@@ -156,7 +156,8 @@ class NacosRestartTest extends Sites {
 
         Site second = opened(member(ports.get(0), ports, SETTINGS));
 
-        assertThat(propagation(second).getProblem()).doesNotContain("Nacos 1.x");
+        // If the others had heard of the subscriber before the stop, they still wait for its next regular poll.
+        assertThat(propagation(second).getProblem()).doesNotContain("Nacos 1.x clients can take a minute");
     }
 
     private Site restartWithSubscriber() throws IOException {
