@@ -156,7 +156,7 @@ class NacosRestartTest extends Sites {
 
         Site second = opened(member(ports.get(0), ports, SETTINGS));
 
-        // If the others had heard of the subscriber before the stop, they still wait for its next regular poll.
+        // The other members may have learned of the subscriber. They then wait until it polls again, which is correct.
         assertThat(propagation(second).getProblem()).doesNotContain("Nacos 1.x clients can take a minute");
     }
 
