@@ -3,7 +3,7 @@
 
 services:
   roster:
-    image: roster:0.9.0
+    image: roster:0.10.0
     command: [--insecure]  # no login, so the ports are published only on 127.0.0.1
     ports: ["127.0.0.1:8848:8848", "127.0.0.1:9848:9848"]
 

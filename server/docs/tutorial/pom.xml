@@ -27,7 +27,7 @@ SPDX-License-Identifier: Apache-2.0
 
   <properties>
     <java.version>17</java.version>
-    <roster.version>0.9.0</roster.version>
+    <roster.version>0.10.0</roster.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
   </properties>
 

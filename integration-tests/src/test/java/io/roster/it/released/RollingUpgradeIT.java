@@ -37,7 +37,7 @@ class RollingUpgradeIT {
     private static final ReleasedState FIRST_WITH_CLUSTERS = ReleasedState.of("0.2");
 
     private static final List<String> BOTH_WAYS =
-            List.of("Upgrade all servers to 0.8 first", "stop all servers and upgrade them together");
+            List.of("Upgrade all servers to 0.9 first", "stop all servers and upgrade them together");
 
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
@@ -186,7 +186,7 @@ class RollingUpgradeIT {
         awaitLogOnAll();
         assertThatItWorks(2, "GET /nacos/v1/cs/configs?group=G&dataId=beside-the-rejected");
         await().atMost(Timeouts.EVENT)
-                .until(() -> members(0).at("/durableLog/clusterVersion").asInt() == 8);
+                .until(() -> members(0).at("/durableLog/clusterVersion").asInt() == 9);
     }
 
     @Test
@@ -300,7 +300,7 @@ class RollingUpgradeIT {
         drainAndSetARule();
         upgrade(0);
         assertThatEachServerPublishes("one-new");
-        assertThat(members(0).at("/durableLog/clusterVersion").asInt()).isEqualTo(7);
+        assertThat(members(0).at("/durableLog/clusterVersion").asInt()).isEqualTo(8);
         awaitOnAll("127.0.0.61");
         assertThatItWorks(0, "roster.v1.Drains/Undrain {selector:{zone:'y'}}");
         awaitOnAll("127.0.0.61", "127.0.0.52");

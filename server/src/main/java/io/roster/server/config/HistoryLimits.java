@@ -35,11 +35,6 @@ public record HistoryLimits(
         return new HistoryLimits(versions, ageMs, next, budget, isByNamespace);
     }
 
-    /** The limits with which no version is too old. */
-    public HistoryLimits withoutAge() {
-        return new HistoryLimits(versions, FOREVER_MS, rule, budget, isByNamespace);
-    }
-
     public HistoryLimits withBudget(@Nullable HistorySize next) {
         return new HistoryLimits(versions, ageMs, rule, next, isByNamespace);
     }

@@ -107,7 +107,7 @@ public final class ClusterSetup {
                 equal.put(setting.key(), values.text(setting));
             }
         }
-        // Release 0.8 sends this value for an unset limit, and warns of a member that sends another one.
+        // Release 0.9 sends this value for an unset limit, and warns of a member that sends another one.
         equal.replace(Setting.MAX_METADATA_LENGTH.key(), "", "1024");
         equal.put(Setting.PROMETHEUS_URL.key(), values.text(Setting.PROMETHEUS_URL));
         Path users = server.users();

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param ports see {@link Reachability#accepted}
  * @param missingProcess its {@link Client#process} while it has no stream to its member; otherwise empty
  * @param chosenGraceMs see {@link Client#chosenGraceMs()}
- * @param processId see {@link ClientInfo#process}. Only members of 0.8 use it
  * @param library its {@link Client#library} if it is a Nacos gRPC client; otherwise empty
  * @param host see {@link Client#host}
  */
@@ -27,7 +26,6 @@ public record ClientIdentity(
         Map<Reachability.Address, Boolean> ports,
         String missingProcess,
         @Nullable Long chosenGraceMs,
-        String processId,
         String library,
         String host) {
 
@@ -54,7 +52,6 @@ public record ClientIdentity(
                 client.reachability().accepted(),
                 client instanceof ConnectionBasedClient && client.absence() != null ? client.process() : "",
                 client.chosenGraceMs(),
-                client.info().process(),
                 isLeased || session != null ? "" : client.library(),
                 client.host());
     }

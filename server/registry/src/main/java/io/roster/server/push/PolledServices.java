@@ -20,9 +20,6 @@ public final class PolledServices {
 
     private static final long DEFAULT_INTERVAL_MS = 10_000;
 
-    /** A client without a load balancer sends each poll to a random member, so in this time every member gets one. */
-    private static final long ANY_POLL_MS = 300_000;
-
     private final Registry registry;
 
     /** The time of the last poll by the service's digest, the oldest first. At most {@link ServiceDigests#MAX}. */
@@ -32,7 +29,6 @@ public final class PolledServices {
     private final Map<Long, Report> reports = new HashMap<>();
 
     private long intervalMs = DEFAULT_INTERVAL_MS;
-    private long lastPollMs = Long.MIN_VALUE;
 
     /** When a poll last found no room. */
     private long overflowMs = Long.MIN_VALUE;
@@ -47,15 +43,15 @@ public final class PolledServices {
     public synchronized void onPoll(ServiceName service, long nextPollMs) {
         forgetOld();
         intervalMs = nextPollMs;
-        lastPollMs = registry.nowMs();
+        long nowMs = registry.nowMs();
         for (String namespace : registry.inheritance().lineage().withAncestors(service.namespace())) {
             ServiceName source = service.in(namespace);
             int digest = ServiceDigests.digest(source);
             polls.remove(digest);
             if (polls.size() < ServiceDigests.MAX) {
-                polls.put(digest, lastPollMs);
+                polls.put(digest, nowMs);
             } else {
-                overflowMs = lastPollMs;
+                overflowMs = nowMs;
             }
             if (registry.snapshot(source).origin() == null) {
                 return;
@@ -67,11 +63,6 @@ public final class PolledServices {
     public synchronized void onReport(long epoch, ServiceDigests services) {
         forgetOld();
         reports.put(epoch, new Report(services, registry.nowMs()));
-    }
-
-    /** A member of 0.8 names no services. If Nacos 1.x clients are in use at all, they may poll any service there. */
-    public synchronized void onReportWithoutServices(long epoch) {
-        onReport(epoch, lastPollMs > registry.nowMs() - ANY_POLL_MS ? ServiceDigests.ALL : ServiceDigests.NONE);
     }
 
     /** The services that were polled at this server. */

@@ -128,7 +128,6 @@ public final class DrainCalls {
     public void addTo(UnaryMethods methods) {
         methods.waiting(DrainsGrpc.getRehearseMethod(), queryLane, (request, caller) -> {
             Selection selection = Selection.of(access, decoder, caller, request.getSelector(), "Rehearse");
-            drains.checkStorable(selection.drain());
             Found found = find(selection);
             return DrainEffects.sum(selection, impact.of(found.services()).values())
                     .setAlreadyDrained(found.drainedBy(selection))

@@ -9,7 +9,7 @@ public final class OldRelease {
 
     /** Why a member is rejected, and both ways out. */
     public static String rejection(String member) {
-        return member + " is rejected, because it runs Roster 0.7 or older and a rolling upgrade is supported only from"
-                + " 0.8. Upgrade all servers to 0.8 first, or stop all servers and upgrade them together";
+        return member + " is rejected, because it runs Roster 0.8 or older and a rolling upgrade is supported only from"
+                + " 0.9. Upgrade all servers to 0.9 first, or stop all servers and upgrade them together";
     }
 }

@@ -145,7 +145,6 @@ public final class ClaimMapper {
                 StoredMapper.ports(client.getPortsList()),
                 client.getMissingProcess(),
                 client.hasChosenGraceMs() ? (Long) client.getChosenGraceMs() : null,
-                client.getProcessId(),
                 client.getLibrary(),
                 client.getHost());
     }
@@ -158,7 +157,6 @@ public final class ClaimMapper {
                 .setApp(client.app())
                 .addAllPorts(StoredMapper.ports(client.ports()))
                 .setMissingProcess(client.missingProcess())
-                .setProcessId(client.processId())
                 .setLibrary(client.library())
                 .setHost(client.host());
         Optional.ofNullable(client.chosenGraceMs()).ifPresent(message::setChosenGraceMs);

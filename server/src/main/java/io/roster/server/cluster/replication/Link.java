@@ -184,11 +184,7 @@ final class Link {
         if (beacon.getPhase() == Beacon.Phase.PHASE_LEAVING) {
             stoppingEpoch = epoch;
         }
-        if (beacon.hasPolled()) {
-            context.polled().onReport(epoch, StoredMapper.digests(beacon.getPolled()));
-        } else {
-            context.polled().onReportWithoutServices(epoch);
-        }
+        context.polled().onReport(epoch, StoredMapper.digests(beacon.getPolled()));
     }
 
     boolean isOpen(int part, MemberTransport.Call call) {

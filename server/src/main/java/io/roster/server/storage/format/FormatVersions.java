@@ -24,10 +24,10 @@ import java.util.function.ToIntFunction;
 public final class FormatVersions {
 
     /** The version of the previous release. Members of older ones are rejected, so a cluster can always apply it. */
-    public static final int OLDEST_MEMBER = 7;
+    public static final int OLDEST_MEMBER = 8;
 
     /** The version of this release, and of each field that it adds. Members tell each other's release by it. */
-    private static final int NEWEST = 8;
+    private static final int NEWEST = 9;
 
     private static final int FIRST = 1;
 

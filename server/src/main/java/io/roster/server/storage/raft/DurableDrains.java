@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
-import io.roster.proto.storage.v1.StoredDrain;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Drain;
@@ -12,7 +11,6 @@ import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.storage.format.FormatVersions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -23,9 +21,6 @@ public final class DurableDrains {
 
     /** Each is compared with every instance that registers. */
     private static final int MAX_HELD = 500;
-
-    private static final int PORT_VERSION =
-            FormatVersions.KNOWN.of(StoredDrain.getDescriptor().findFieldByNumber(StoredDrain.PORT_FIELD_NUMBER));
 
     private final DurableStore store;
 
@@ -85,18 +80,6 @@ public final class DurableDrains {
         ServiceData data = store.services().about(service, List.of(key));
         InstanceOverride values = data.ownOverride(key);
         return values == null ? AttributedOverride.NONE : new AttributedOverride(values, data.origins(key));
-    }
-
-    /**
-     * Throws FAILED_PRECONDITION if a member may be too old for a drain. The log rejects such a command itself, but a dry
-     * run sends none.
-     */
-    public void checkStorable(Drain drain) {
-        int version = store.clusterVersion();
-        if (drain.selector().hasPort() && version != 0 && version < PORT_VERSION) {
-            throw RegistryException.precondition("the drain would fail: a member may be too old to drain one port of a"
-                    + " host (see roster members). Upgrade and start all servers");
-        }
     }
 
     /** Starts or ends a drain; completes when every reader of this server sees it. */

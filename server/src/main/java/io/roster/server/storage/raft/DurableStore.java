@@ -5,7 +5,6 @@ package io.roster.server.storage.raft;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.proto.storage.v1.StoredCommand;
-import io.roster.proto.storage.v1.StoredConfigCommand;
 import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.client.ClientManager;
 import io.roster.server.config.ConfigCommand;
@@ -30,7 +29,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.authentication.AccountCommand;
 import io.roster.server.security.authentication.AccountStore;
 import io.roster.server.security.authentication.Accounts;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,9 +52,6 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     private static final String DIRECTORY = "durable";
     static final String CONTENTS = "configs";
-
-    private static final int AGES_FROM_END_VERSION = FormatVersions.KNOWN.of(
-            StoredConfigCommand.getDescriptor().findFieldByNumber(StoredConfigCommand.AGES_FROM_END_FIELD_NUMBER));
 
     private final boolean isOnDisk;
     private final HistoryLimits configHistory;
@@ -364,11 +359,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 .thenApply(Outcome::revision);
     }
 
-    /** A member of 0.8 would erase the version that a change replaces, so nothing expires while there may be one. */
     private HistoryLimits historyLimits(ConfigCommand command) {
-        if (commands.clusterVersion() < AGES_FROM_END_VERSION) {
-            return configHistory.with(HistoryRule.FROM_PUBLICATION_OR_DELETION).withoutAge();
-        }
         return configHistory
                 .with(HistoryRule.FROM_END)
                 .droppingOnlyBefore(clock.olderThan(configHistory.ageMs()), command);

@@ -49,13 +49,6 @@ public final class PollerFile implements AutoCloseable {
         this.lane = workers.open(WRITES);
     }
 
-    /** Another version has used the directory. If that was 0.8, it has kept the file without updating its content. */
-    static void forgetServices(Path directory) throws IOException {
-        if (Files.exists(directory.resolve(NAME))) {
-            PrivateFiles.write(directory.resolve(NAME), new byte[0]);
-        }
-    }
-
     /** The services in the file. If it is empty, as that of 0.8, or damaged, these are all services. */
     public synchronized ServiceDigests saved() {
         return saved;

@@ -40,7 +40,6 @@ public final class UpgradeSnapshot {
             if (last.equals(version)) {
                 return;
             }
-            PollerFile.forgetServices(data);
             SnapshotJournal journal = new SnapshotFile(data).journal();
             if (Files.exists(snapshot) && !Files.exists(journal.path())) {
                 // Releases before 0.7 have no journal, and a missing one would count as lost changes.

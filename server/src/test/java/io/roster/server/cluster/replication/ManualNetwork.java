@@ -28,7 +28,6 @@ final class ManualNetwork {
     private final Map<List<Member>, Fault> faults = new HashMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private boolean isDamaging;
-    private boolean hidesPolls;
 
     /** What happens to the calls that one member makes to another one. */
     enum Fault {
@@ -72,17 +71,7 @@ final class ManualNetwork {
         isDamaging = true;
     }
 
-    /** Beacons arrive as those of 0.8, without the polled services. */
-    void hidePolls() {
-        hidesPolls = true;
-    }
-
     private FeedMessage received(FeedMessage message) {
-        if (hidesPolls && message.hasBeacon()) {
-            return message.toBuilder()
-                    .setBeacon(message.getBeacon().toBuilder().clearPolled())
-                    .build();
-        }
         if (!isDamaging || message.getChanges().getServicesCount() == 0) {
             return message;
         }

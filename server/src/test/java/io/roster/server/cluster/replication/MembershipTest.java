@@ -219,7 +219,7 @@ class MembershipTest {
     @Test
     void aServerOfTheFirstProtocolIsToldBothWaysToUpgrade() {
         assertThat(answerTo(requestOfThirdMember().setProtocolVersion(1).build()))
-                .contains("Upgrade all servers to 0.8 first", "stop all servers and upgrade them together");
+                .contains("Upgrade all servers to 0.9 first", "stop all servers and upgrade them together");
     }
 
     @Test

@@ -26,23 +26,6 @@ class ReportedPollsTest {
         assertThat(waits("billing")).isFalse();
     }
 
-    @Test
-    void besideAMemberOfThePreviousReleaseAllServicesWait() {
-        cluster.network().hidePolls();
-        poll(1, "stock");
-        crashFirstMember();
-
-        assertThat(waits("billing")).isTrue();
-    }
-
-    @Test
-    void withoutNacos1ClientsSuchAMemberDelaysNothing() {
-        cluster.network().hidePolls();
-        crashFirstMember();
-
-        assertThat(waits("billing")).isFalse();
-    }
-
     private void poll(int member, String service) {
         cluster.node(member).node().polled().onPoll(InstanceText.service(service), 10_000);
     }

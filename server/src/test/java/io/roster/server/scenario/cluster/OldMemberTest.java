@@ -44,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class OldMemberTest {
 
-    private static final int RELEASE_0_7 = 6;
     private static final int RELEASE_0_8 = 7;
+    private static final int RELEASE_0_9 = 8;
 
     @TempDir
     private Path folder;
@@ -62,32 +62,32 @@ class OldMemberTest {
 
     @Test
     void aServerDoesNotStartWhileTheUpgradeToThePreviousReleaseIsIncomplete() throws IOException {
-        startMember(1, new AtomicInteger(RELEASE_0_8));
-        startMember(2, new AtomicInteger(RELEASE_0_7));
+        startMember(1, new AtomicInteger(RELEASE_0_9));
+        startMember(2, new AtomicInteger(RELEASE_0_8));
 
         assertThatThrownBy(this::start)
                 .hasMessageContainingAll(
                         name(2) + " is rejected",
-                        "Upgrade all servers to 0.8 first",
+                        "Upgrade all servers to 0.9 first",
                         "stop all servers and upgrade them together");
     }
 
     @Test
     void theOpenStreamOfAMemberEndsWhenItReportsAnOldVersion() throws Exception {
-        AtomicInteger version = new AtomicInteger(RELEASE_0_8);
+        AtomicInteger version = new AtomicInteger(RELEASE_0_9);
         startMember(2, version);
         start();
         Stream accepted = followAs(2);
         accepted.started().get();
 
-        version.set(RELEASE_0_7);
+        version.set(RELEASE_0_8);
 
         assertThat(accepted.ended().get().getDescription()).startsWith(name(2) + " is rejected");
         Stream next = followAs(2);
         assertThat(next.ended().get().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(next.started()).isCompletedExceptionally();
 
-        version.set(RELEASE_0_8);
+        version.set(RELEASE_0_9);
 
         eventually(() -> followAs(2)
                 .started()

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instance lists and propagation reports while a restarted server waits for its Nacos clients. */
 @Tag("server")
@@ -84,15 +84,14 @@ class NacosRestartTest extends Sites {
         assertThat(propagation(second, "billing").getComplete()).isTrue();
     }
 
-    /** Release 0.8 creates the file without content, and leaves an existing one as it is. */
+    /** Release 0.8 creates the file without content. */
     @ParameterizedTest
-    @CsvSource({"registry.pollers,''", "registry.pollers,damaged", "registry.opened-by,0.8.0"})
-    void allServicesWaitIfTheFileIsDamagedOrWasUsedByThePreviousRelease(String file, String content)
-            throws IOException {
+    @ValueSource(strings = {"", "damaged"})
+    void allServicesWaitIfTheFileIsEmptyOrDamaged(String content) throws IOException {
         try (Site first = start()) {
             subscribe(first, directory());
         }
-        Files.writeString(directory().resolve(file), content);
+        Files.writeString(directory().resolve("registry.pollers"), content);
         Site second = start();
 
         clocks.skip(Duration.ofSeconds(10));

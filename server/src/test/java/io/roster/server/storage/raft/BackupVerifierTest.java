@@ -28,7 +28,7 @@ class BackupVerifierTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8"})
+    @ValueSource(strings = {"0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9"})
     void itFindsWhatARestoreLoadsAndWritesNothing(String release) throws IOException {
         Path file = Files.copy(RELEASED.resolve(release).resolve("backup"), folder.resolve("backup"));
 

@@ -188,7 +188,7 @@ class CommandMapperTest {
     private static void assertIsOfANewerServer(StoredCommand.Builder command) {
         assertThatThrownBy(() -> CommandBytes.parse(command.build().toByteArray()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("version 9 (expected: at most 8): a newer release of Roster wrote it");
+                .hasMessageContaining("version 10 (expected: at most 9): a newer release of Roster wrote it");
     }
 
     @Test
@@ -201,7 +201,7 @@ class CommandMapperTest {
                                 .build())
                 .build();
         assertIsOfANewerServer(
-                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(9));
+                CommandMapper.stored(new RemoveService(SERVICE, null)).setVersion(10));
         assertIsOfANewerServer(StoredCommand.newBuilder().setUnknownFields(unknown));
         StoredConfigCommand kind =
                 StoredConfigCommand.newBuilder().setUnknownFields(unknown).build();

@@ -4,7 +4,6 @@ package io.roster.server.storage.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.reflect.Reflection;
 import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -13,7 +12,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.model.Budget;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
@@ -36,7 +34,6 @@ class HistoryAgeTest {
     private Path folder;
 
     private DurableStore store;
-    private int clusterVersion = FormatVersions.KNOWN.newest();
 
     @BeforeEach
     void open() {
@@ -46,7 +43,7 @@ class HistoryAgeTest {
                 node.clients(),
                 HistoryLimits.DEFAULT,
                 Budget.unlimited(),
-                (directory, applier) -> log(applier),
+                (directory, applier) -> new MemoryLog(applier),
                 RatisLog::read,
                 new Workers());
         node.loops().skip(100 * DAY_MS);
@@ -92,30 +89,6 @@ class HistoryAgeTest {
         writeHistory();
 
         assertHistoryLastsThirtyDays();
-    }
-
-    @Test
-    void nothingExpiresUntilAllMembersLetAVersionAgeFromItsEnd() {
-        clusterVersion = FormatVersions.OLDEST_MEMBER;
-        writeHistory();
-        node.registry().clock().check();
-        node.loops().skip(40 * DAY_MS);
-        execute(publish("kept"));
-        assertThat(List.of(versions("kept"), versions("gone"))).containsExactly(4, 2);
-
-        clusterVersion = FormatVersions.KNOWN.newest();
-        node.loops().skip(DAY_MS);
-        execute(publish("other"));
-        assertThat(List.of(versions("kept"), versions("gone"))).containsExactly(2, 0);
-    }
-
-    /** A log in memory whose members have the test's version. */
-    private CommandLog log(CommandLog.Applier applier) {
-        MemoryLog entries = new MemoryLog(applier);
-        return Reflection.newProxy(
-                CommandLog.class,
-                (proxy, method, arguments) ->
-                        method.getName().equals("clusterVersion") ? clusterVersion : method.invoke(entries, arguments));
     }
 
     private void assertHistoryLastsThirtyDays() {

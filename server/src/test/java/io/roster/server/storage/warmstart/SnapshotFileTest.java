@@ -125,7 +125,7 @@ class SnapshotFileTest {
     @Test
     void aNewerVersionIsRefused() throws Exception {
         byte[] newer = Files.readAllBytes(file.path());
-        newer[11] = 9;
+        newer[11] = 10;
         CRC32C crc = new CRC32C();
         crc.update(newer, 24, newer.length - 24);
         crc.update(newer, 0, 20);
@@ -135,7 +135,7 @@ class SnapshotFileTest {
         Files.write(file.path(), newer);
         assertThatThrownBy(this::read)
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("registry.snapshot has version 9 (expected: at most 8): a newer release");
+                .hasMessageContaining("registry.snapshot has version 10 (expected: at most 9): a newer release");
     }
 
     @Test

@@ -60,10 +60,10 @@ final class Commands implements CommandLog.Applier {
         }
     }
 
-    /** A command that begins with {@code new} needs version 8. */
+    /** A command that begins with {@code new} needs version 9. */
     @Override
     public int version(byte[] command) {
-        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 8 : 1;
+        return new String(command, StandardCharsets.UTF_8).startsWith("new") ? 9 : 1;
     }
 
     @Override

@@ -211,7 +211,7 @@ class LogFilesTest {
     @Test
     void aSnapshotOfANewerServerIsNeitherDamagedNorReplaced() throws Exception {
         RatisLog.open(directory, new Commands()).close();
-        ByteBuffer newer = ByteBuffer.wrap(Files.readAllBytes(snapshot())).putInt(8, 9);
+        ByteBuffer newer = ByteBuffer.wrap(Files.readAllBytes(snapshot())).putInt(8, 10);
         CRC32C crc = new CRC32C();
         crc.update(newer.array(), 24, newer.capacity() - 24);
         crc.update(newer.array(), 0, 20);
@@ -219,7 +219,7 @@ class LogFilesTest {
 
         assertThatThrownBy(() -> RatisLog.open(directory, new Commands()))
                 .isInstanceOf(NewerVersionException.class)
-                .hasMessage(snapshot() + " has version 9 (expected: at most 8): a newer release of Roster wrote it,"
+                .hasMessage(snapshot() + " has version 10 (expected: at most 9): a newer release of Roster wrote it,"
                         + " so upgrade this server");
         assertThatThrownBy(() -> new LogFiles(directory).read(new Commands(), true))
                 .as("recover")

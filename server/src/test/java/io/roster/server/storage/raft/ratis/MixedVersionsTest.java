@@ -37,7 +37,7 @@ class MixedVersionsTest {
     @TempDir
     private Path folder;
 
-    /** The servers that can apply version 8. */
+    /** The servers that can apply version 9. */
     private final Set<Member> updated = ConcurrentHashMap.newKeySet();
 
     private ConnectedLogs logs;
@@ -59,7 +59,7 @@ class MixedVersionsTest {
         LogAnswer.Builder changed = answer.toBuilder();
         if (answer.hasStatus()) {
 
-            changed.getStatusBuilder().setVersion(updated.contains(of) ? 8 : 7);
+            changed.getStatusBuilder().setVersion(updated.contains(of) ? 9 : 8);
         }
         return changed.build();
     }

@@ -100,70 +100,70 @@ class OtherCopiesTest {
     @Test
     void theMemberToUpdateIsNamed() throws IOException {
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", version(8));
+        running.put("b:1", version(9));
         copies.ask();
-        assertThat(copies.obstacle(8))
+        assertThat(copies.obstacle(9))
                 .isEqualTo("c:1 is not connected, and may be too old to apply this change: start that server first");
 
-        running.put("c:1", version(7));
+        running.put("c:1", version(8));
         copies.ask();
-        assertThat(copies.obstacle(8)).isEqualTo("c:1 cannot apply this change: upgrade that server first");
+        assertThat(copies.obstacle(9)).isEqualTo("c:1 cannot apply this change: upgrade that server first");
 
-        running.put("c:1", version(9));
+        running.put("c:1", version(10));
         copies.ask();
-        assertThat(copies.obstacle(8)).isNull();
-        assertThat(copies.obstacle(9)).isEqualTo("b:1 cannot apply this change: upgrade that server first");
+        assertThat(copies.obstacle(9)).isNull();
+        assertThat(copies.obstacle(10)).isEqualTo("b:1 cannot apply this change: upgrade that server first");
     }
 
     @Test
     void theClusterVersionIsTheLowestOfTheMembers() throws IOException {
         OtherCopies copies = new OtherCopies(peers, folder, digests);
-        running.put("b:1", version(8));
-        running.put("c:1", version(7));
+        running.put("b:1", version(9));
+        running.put("c:1", version(8));
         copies.ask();
-        assertThat(copies.clusterVersion()).isEqualTo(7);
+        assertThat(copies.clusterVersion()).isEqualTo(8);
 
         running.remove("c:1");
         copies.ask();
-        assertThat(copies.clusterVersion()).as("c may return with its version").isEqualTo(7);
+        assertThat(copies.clusterVersion()).as("c may return with its version").isEqualTo(8);
 
-        running.put("c:1", version(8));
+        running.put("c:1", version(9));
         copies.ask();
         running.clear();
         assertThat(new OtherCopies(peers, folder, digests).clusterVersion())
                 .as("after a restart")
-                .isEqualTo(8);
+                .isEqualTo(9);
     }
 
     @Test
     void aMemberThatIsDownDoesNotMatterIfAllWereUpdatedBefore() throws IOException {
-        running.put("b:1", version(8));
-        running.put("c:1", version(8));
+        running.put("b:1", version(9));
+        running.put("c:1", version(9));
         new OtherCopies(peers, folder, digests).ask();
 
         running.remove("c:1");
         OtherCopies afterRestart = new OtherCopies(peers, folder, digests);
-        assertThat(afterRestart.obstacle(8)).isNull();
+        assertThat(afterRestart.obstacle(9)).isNull();
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(8)).isNull();
-        assertThat(afterRestart.obstacle(9)).isNotNull();
+        assertThat(afterRestart.obstacle(9)).isNull();
+        assertThat(afterRestart.obstacle(10)).isNotNull();
 
-        running.put("c:1", version(7));
+        running.put("c:1", version(8));
         afterRestart.ask();
-        assertThat(afterRestart.obstacle(8))
+        assertThat(afterRestart.obstacle(9))
                 .as("the earlier version was started again")
                 .isEqualTo("c:1 cannot apply this change: upgrade that server first");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1", "2", "3", "4", "5", "6"})
+    @ValueSource(strings = {"", "1", "2", "3", "4", "5", "6", "7"})
     void aMajorityWritesAllOfThePreviousReleaseWhateverTheMembersHadBefore(String saved) throws IOException {
         Files.writeString(folder.resolve("common-version"), saved);
-        running.put("b:1", version(8));
+        running.put("b:1", version(9));
         OtherCopies copies = new OtherCopies(peers, folder, digests);
         copies.ask();
 
-        assertThat(copies.obstacle(7)).isNull();
-        assertThat(copies.clusterVersion()).isEqualTo(7);
+        assertThat(copies.obstacle(8)).isNull();
+        assertThat(copies.clusterVersion()).isEqualTo(8);
     }
 }
