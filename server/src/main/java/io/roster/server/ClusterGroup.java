@@ -55,6 +55,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +152,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 base.workers());
         this.cluster = new Cluster(membership, port, sharedLog, agreement, changes, subscribers, questions);
         this.lifecycle = new MemberLifecycle(
-                base, cluster, port, membership, agreement, logMembers, sharedLog, questions, source.isFile());
+                base, cluster, membership, agreement, logMembers, sharedLog, questions, source.isFile());
         Majority.warnIfEven(members.size());
     }
 
@@ -223,7 +224,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
-    public void connect(boolean savesState) throws IOException {
+    public void connect(boolean savesState, BooleanSupplier isClosed) throws IOException {
         InetSocketAddress address =
                 new InetSocketAddress(config.cluster().bind(), config.cluster().port());
         sharedLog.start();
@@ -241,7 +242,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
                 .lists()
                 .states()
                 .watchCluster(
-                        () -> membership.isBehindAfterPause() || isDismissing(),
+                        () -> membership.isBehindAfterPause() || isClosed.getAsBoolean(),
                         () -> base.node().clients().situation().isInMinority()
                                 || cluster.readIndex().mayBeStale());
         agreement.start();
@@ -249,8 +250,23 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
-    public void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {
-        lifecycle.join(durable, acceptHealthChecks);
+    public void findData(@Nullable DurableStore durable, Runnable acceptHttp, Runnable acceptAll) throws IOException {
+        // It may wait long for the other servers.
+        acceptHttp.run();
+        if (durable != null) {
+            sharedLog.find(durable).join();
+            // Slow members have answered by now.
+            port.checkReleases(logMembers.size());
+            if (durable.log().isLacking()) {
+                acceptAll.run();
+            }
+            durable.log().awaitRestored();
+        }
+    }
+
+    @Override
+    public void join() throws IOException {
+        lifecycle.join();
     }
 
     @Override
@@ -259,13 +275,8 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
     }
 
     @Override
-    public boolean isDismissing() {
-        return lifecycle.isDismissing();
-    }
-
-    @Override
-    public void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
-        lifecycle.serve(protocols, acceptAll, acceptHealthChecks);
+    public void serve(List<Protocol> protocols) {
+        lifecycle.serve(protocols);
     }
 
     @Override

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a member sends its clients away, because it was removed or lacks the data of the others. It then responds
- * only to health checks and operators. One loop updates it; any thread may read it.
+ * Decides whether a member sends its clients away, because it was removed or lacks its durable data. The
+ * {@link ReadinessGate} rejects their new requests at once. Confined to one loop.
  */
 final class Dismissal {
 
@@ -25,8 +25,8 @@ final class Dismissal {
     private final Membership membership;
     private final @Nullable DurableStore durable;
 
-    private volatile boolean isActive;
-    private int copyingSeconds;
+    private boolean isActive;
+    private int lackingSeconds;
 
     Dismissal(Cluster cluster, Membership membership, @Nullable DurableStore durable) {
         this.cluster = cluster;
@@ -38,9 +38,9 @@ final class Dismissal {
         return isActive;
     }
 
-    void onSecond(Runnable acceptAll, Runnable acceptHealthChecks) {
-        copyingSeconds = durable != null && durable.log().isCopying() ? copyingSeconds + 1 : 0;
-        boolean isNeeded = cluster.isRemoved() || copyingSeconds > COPY_SECONDS;
+    void onSecond() {
+        lackingSeconds = durable != null && durable.log().isLacking() ? lackingSeconds + 1 : 0;
+        boolean isNeeded = cluster.isRemoved() || lackingSeconds > COPY_SECONDS;
         if (isNeeded == isActive) {
             return;
         }
@@ -48,12 +48,10 @@ final class Dismissal {
         if (isNeeded) {
             log.warn(
                     "this server {}: clients are asked to connect to another server",
-                    cluster.isRemoved() ? "was removed from its cluster" : "lacks the data of another member");
+                    cluster.isRemoved() ? "was removed from its cluster" : "lacks its durable data");
             membership.phase(MemberInfo.Phase.JOINING);
-            acceptHealthChecks.run();
         } else {
             log.info("this server is a full member of its cluster again");
-            acceptAll.run();
             membership.phase(MemberInfo.Phase.SERVING);
         }
     }

@@ -68,12 +68,6 @@ final class Features {
     private final List<Feature> all = new ArrayList<>();
     private final List<ProtectedService> services = new ArrayList<>();
 
-    /**
-     * The services for the gRPC port, with those of the protocols behind a {@link DismissalGate}. The main port needs
-     * no gate, because it closes all its routes itself.
-     */
-    private final List<ProtectedService> gatedServices = new ArrayList<>();
-
     /** @param mainPort the number of the main port; it is asked only when the port is bound */
     Features(
             ServerBase base,
@@ -145,13 +139,7 @@ final class Features {
         add(nativeProtocol());
         add(XdsFeature.of(base.node(), parts));
 
-        DismissalGate dismissal = new DismissalGate(group::isDismissing);
-        for (Feature feature : all) {
-            for (ProtectedService service : feature.definitions()) {
-                services.add(service);
-                gatedServices.add(feature instanceof Protocol ? dismissal.around(service) : service);
-            }
-        }
+        all.forEach(feature -> services.addAll(feature.definitions()));
     }
 
     SharedParts parts() {
@@ -199,17 +187,22 @@ final class Features {
      * What the gRPC port serves.
      *
      * @param isServing see {@link GrpcServices}
+     * @param isClosed see {@link ReadinessGate}
      */
-    GrpcServices onGrpcPort(BooleanSupplier isServing) {
+    GrpcServices onGrpcPort(BooleanSupplier isServing, BooleanSupplier isClosed) {
         List<ServerTransportFilter> filters = protocols().stream()
                 .flatMap(each -> each.connectionFilters().stream())
                 .toList();
-        return new GrpcServices(gatedServices, filters, isServing);
+        return new GrpcServices(
+                services,
+                filters,
+                isServing,
+                new ReadinessGate(isClosed, () -> health.notYet().text()));
     }
 
-    /** What the main port serves while the server starts. */
-    Router whileStarting() {
-        Router router = Router.unavailable(health::notYet);
+    /** What the main port serves while the {@link ReadinessGate} is closed. */
+    Router whileClosed() {
+        Router router = onMainPort().only(ReadinessGate::lets, health::notYet);
         all.forEach(each -> each.addHealthRoutes(router));
         return router;
     }

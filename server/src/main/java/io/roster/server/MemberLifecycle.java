@@ -6,7 +6,6 @@ import io.roster.server.cluster.Cluster;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.replication.Membership;
-import io.roster.server.cluster.rpc.ClusterPort;
 import io.roster.server.cluster.rpc.LogMembers;
 import io.roster.server.cluster.rpc.MemberAgreement;
 import io.roster.server.cluster.rpc.OperatorQuestions;
@@ -20,7 +19,6 @@ import io.roster.server.storage.raft.DurableStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +46,6 @@ final class MemberLifecycle {
 
     private final ServerBase base;
     private final Cluster cluster;
-    private final ClusterPort port;
     private final Membership membership;
     private final MemberAgreement agreement;
     private final LogMembers logMembers;
@@ -64,7 +61,6 @@ final class MemberLifecycle {
     MemberLifecycle(
             ServerBase base,
             Cluster cluster,
-            ClusterPort port,
             Membership membership,
             MemberAgreement agreement,
             LogMembers logMembers,
@@ -73,7 +69,6 @@ final class MemberLifecycle {
             boolean hasMembersFile) {
         this.base = base;
         this.cluster = cluster;
-        this.port = port;
         this.membership = membership;
         this.agreement = agreement;
         this.logMembers = logMembers;
@@ -84,15 +79,8 @@ final class MemberLifecycle {
         this.dismissal = new Dismissal(cluster, membership, base.durable());
     }
 
-    void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {
-        // It may wait long for the other servers.
-        acceptHealthChecks.run();
-        if (durable != null) {
-            sharedLog.find(durable).join();
-            // Slow members have answered by now.
-            port.checkReleases(logMembers.size());
-            durable.log().awaitRestored();
-        }
+    void join() throws IOException {
+        DurableStore durable = base.durable();
         // A server that was removed and returns has an old Raft log, and no leader until the others accept it.
         boolean mayHaveOldLog = hasMembersFile
                 && durable != null
@@ -123,13 +111,13 @@ final class MemberLifecycle {
         }
     }
 
-    void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {
+    void serve(List<Protocol> protocols) {
         base.every(BALANCE_MS, () -> {
             if (!hasFailures && hasData()) {
                 var unused =
                         failures.fetchLate(base.node().activeChecks().isOn()).thenRun(() -> hasFailures = true);
             } else if (!isLeaving) {
-                dismissal.onSecond(acceptAll, acceptHealthChecks);
+                dismissal.onSecond();
             }
             if (dismissal.isActive()) {
                 protocols.forEach(Protocol::dismiss);
@@ -138,10 +126,6 @@ final class MemberLifecycle {
             }
         });
         membership.phase(MemberInfo.Phase.SERVING);
-    }
-
-    boolean isDismissing() {
-        return dismissal.isActive();
     }
 
     void leave(List<Protocol> protocols) {
@@ -185,7 +169,8 @@ final class MemberLifecycle {
     private void sendAway(List<Protocol> protocols) throws InterruptedException {
         long graceMs = base.config().millis(Setting.LEAVE_GRACE);
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
-        long withinMs = Math.min(graceMs, base.streams().count());
+        // The clients that are asked last need the rest of the time to move.
+        long withinMs = Math.min(graceMs * 2 / 3, base.streams().count());
         for (Protocol protocol : protocols) {
             protocol.sendAway(withinMs);
         }

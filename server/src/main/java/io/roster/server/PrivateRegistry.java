@@ -48,7 +48,7 @@ public final class PrivateRegistry implements AutoCloseable {
             PortConfigs ports = PortConfigs.of(base);
             GrpcServices services = new Features(
                             base, ServerGroup.ALONE, data, ports, () -> ServerState.READY, () -> 0, true)
-                    .onGrpcPort(() -> true);
+                    .onGrpcPort(() -> true, () -> false);
             List<ServerTransportFilter> filters = new ArrayList<>(services.connections());
             filters.add(new OwnConnections());
             GrpcEndpoint grpc = GrpcEndpoint.open(
@@ -56,7 +56,7 @@ public final class PrivateRegistry implements AutoCloseable {
                     base.access(),
                     base.loops(),
                     new RequestLimits(config.count(Setting.MAX_MESSAGE_BYTES), Integer.MAX_VALUE),
-                    new GrpcServices(services.all(), filters, services.isServing()));
+                    new GrpcServices(services.all(), filters, services.isServing(), services.gate()));
             resources.add(() -> grpc.close(0));
             address = new InetSocketAddress(ports.grpc().address().getAddress(), grpc.port());
             base.node().start(data.saved().earlier());

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -49,6 +50,8 @@ public final class RosterServer implements AutoCloseable {
     private final ServerData data;
     private final Features features;
     private final ServerPorts ports;
+    private final DelayedStart delayedStart;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private volatile boolean isReady;
     private volatile boolean isStopping;
 
@@ -66,35 +69,51 @@ public final class RosterServer implements AutoCloseable {
             data = ServerData.open(base, group);
             node.registry().lists().states().onRestored(data.saved().earlier());
             // Restore the registry snapshot first: peers treat the first registrations that they get as complete.
-            group.connect(data.saved().isOn());
+            group.connect(data.saved().isOn(), this::isClosed);
             PortConfigs portConfigs = PortConfigs.of(base);
             features =
                     new Features(base, group, data, portConfigs, this::state, this::port, acceptsImplicitSubscriptions);
             // Bind before joining, which can take long, so that a port in use fails the startup at once.
-            ports = new ServerPorts(base, portConfigs, features, this::state);
-            group.join(data.durable(), ports::acceptHealthChecks);
-            afterJoin.accept(group.members());
-            // Begin the startup grace after joining, which could otherwise use it up.
-            node.start(data.saved().earlier());
-            if (data.saved().isOn()) {
-                rememberPollers(base);
-            }
-            node.registry().whenPublished().join();
-            data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
-            NetworkProber prober = resources.add(
-                    new NetworkProber(base.loops(), config.limits().checked(), base.workers()));
-            node.activeChecks().start(prober, data.commands()::write, group.checkPeers(), new Random());
+            ports = new ServerPorts(base, portConfigs, features, this::state, this::isClosed);
             base.files().start(FILE_CHECK_MS);
-            ports.accept();
-            isReady = true;
-            // This comes last, because the other members then redirect clients to this server.
-            group.serve(features.protocols(), ports::accept, ports::acceptHealthChecks);
-            features.forEach(Feature::start);
+            group.findData(data.durable(), ports::acceptHttp, ports::accept);
+            delayedStart = new DelayedStart(data::isLacking, () -> serve(base, afterJoin));
+            if (data.isLacking()) {
+                log.warn(
+                        "this server accepts no clients yet: {}", base.logView().trouble());
+                ports.accept();
+                delayedStart.start();
+            } else {
+                serve(base, afterJoin);
+            }
             ports.logSettings();
         } catch (IOException | RuntimeException | Error failure) {
             resources.close();
             throw failure;
         }
+    }
+
+    /** Completes the start of a server that has its durable data. */
+    private void serve(ServerBase base, Consumer<Members> afterJoin) throws IOException {
+        ServerConfig config = base.config();
+        group.join();
+        afterJoin.accept(group.members());
+        // Begin the startup grace after joining, which could otherwise use it up.
+        node.start(data.saved().earlier());
+        if (data.saved().isOn()) {
+            rememberPollers(base);
+        }
+        node.registry().whenPublished().join();
+        data.commands().expireOverrides(config.millis(Setting.HEALTH_CHECK_PERIOD), group::knowsAllInstances);
+        NetworkProber prober =
+                resources.add(new NetworkProber(base.loops(), config.limits().checked(), base.workers()));
+        node.activeChecks().start(prober, data.commands()::write, group.checkPeers(), new Random());
+        isReady = true;
+        ports.accept();
+        // This comes last, because the other members then redirect clients to this server.
+        group.serve(features.protocols());
+        features.forEach(Feature::start);
+        started.complete(null);
     }
 
     /** Nacos 1.x subscribers back off only while no member serves them. */
@@ -116,12 +135,17 @@ public final class RosterServer implements AutoCloseable {
         return group.log();
     }
 
-    private ServerState state() {
+    /** Whether the {@link ReadinessGate} is closed. */
+    private boolean isClosed() {
+        return !isReady || data.isLacking() || group.members().isRemoved();
+    }
+
+    ServerState state() {
         if (isStopping) {
             return ServerState.STOPPING;
         } else if (group.members().isRemoved()) {
             return ServerState.REMOVED;
-        } else if (!isReady || data.isCopying()) {
+        } else if (isClosed()) {
             return ServerState.STARTING;
         }
         return node.isResponsive() ? ServerState.READY : ServerState.UNRESPONSIVE;
@@ -135,6 +159,11 @@ public final class RosterServer implements AutoCloseable {
     /** The server's features, for tests of state that no API exposes. */
     Features features() {
         return features;
+    }
+
+    /** Completes when the server accepts clients. Only a member that waits for its data does so after the start. */
+    public CompletableFuture<Void> started() {
+        return started.copy();
     }
 
     /** The main port that was bound, which serves HTTP and gRPC. */
@@ -184,6 +213,7 @@ public final class RosterServer implements AutoCloseable {
         }
         isStopping = true;
         log.info("stopping: clients are asked to connect to another server");
+        delayedStart.close();
         features.forEach(Feature::stop);
         group.leave(features.protocols());
         node.close();
@@ -245,10 +275,12 @@ public final class RosterServer implements AutoCloseable {
         }
 
         /**
-         * Starts the server, and blocks until it accepts clients.
+         * Starts the server, and blocks until it accepts clients. A member without durable data returns earlier if it
+         * has to wait for other members or for an operator, and becomes ready by itself.
          *
          * @throws ConfigException if a value is invalid
-         * @throws IOException if a port cannot be bound, or if a file of the configuration is invalid or unreadable
+         * @throws IOException if a port cannot be bound, if a file of the configuration is invalid or unreadable, or
+         *     if a standalone server has lost its Raft log
          */
         public RosterServer start() throws IOException {
             return start(UnaryOperator.identity());

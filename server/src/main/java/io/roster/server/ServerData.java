@@ -41,6 +41,7 @@ record ServerData(
         if (store != null) {
             // Only now, so that the log is closed while the other members can still be called.
             base.resources().add(store);
+            store.log().checkForLoss();
             journal = ChangeJournal.open(store, config.dataDirectory());
             store.log().startRestoring();
             store.maintain(base.workers());
@@ -68,9 +69,9 @@ record ServerData(
         return new ServerData(base.durable(), commands, journal, saved, audit);
     }
 
-    /** Whether this server still has to copy the durable data from another member. */
-    boolean isCopying() {
-        return durable != null && durable.log().isCopying();
+    /** Whether this server lacks durable data that its cluster has, has had or may have. */
+    boolean isLacking() {
+        return durable != null && durable.log().isLacking();
     }
 
     List<Problem> problems() {

@@ -14,6 +14,7 @@ import io.roster.server.storage.raft.LogPeers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The servers that this one works with. The defaults are those of a server alone; {@link ClusterGroup} replaces them all. */
@@ -57,27 +58,31 @@ interface ServerGroup {
      * Begins to exchange registrations and durable data.
      *
      * @param savesState whether this server keeps a snapshot of the registrations
+     * @param isClosed whether this server rejects clients
      */
-    default void connect(boolean savesState) throws IOException {}
+    default void connect(boolean savesState, BooleanSupplier isClosed) throws IOException {}
 
-    /** Waits until this server has its own data, and what the others have. */
-    default void join(@Nullable DurableStore durable, Runnable acceptHealthChecks) throws IOException {
+    /**
+     * Waits until this server has its own durable data, or a copy from a member that is known to have it.
+     *
+     * @param acceptHttp opens the main port for health checks
+     * @param acceptAll opens all ports, so that the clients of a member without data get an error instead of waiting
+     */
+    default void findData(@Nullable DurableStore durable, Runnable acceptHttp, Runnable acceptAll) throws IOException {
         if (durable != null) {
             durable.log().awaitRestored();
         }
     }
 
-    /** Whether this server answers no client, because it was removed or knows that it lacks the durable data. */
-    default boolean isDismissing() {
-        return false;
-    }
+    /** Waits until this server has the registrations and the recent changes of the others. */
+    default void join() throws IOException {}
 
     default boolean knowsAllInstances() {
         return true;
     }
 
-    /** This server accepts clients from now on. While it is removed from its cluster, it accepts only health checks. */
-    default void serve(List<Protocol> protocols, Runnable acceptAll, Runnable acceptHealthChecks) {}
+    /** This server accepts clients from now on. */
+    default void serve(List<Protocol> protocols) {}
 
     /** This server stops. Its clients go to the others, but not all at once. */
     default void leave(List<Protocol> protocols) {}

@@ -15,6 +15,8 @@ import io.roster.server.transport.grpc.RequestLimits;
 import io.roster.server.transport.http.HttpEndpoint;
 import io.roster.server.worker.Purpose;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,30 +33,42 @@ final class ServerPorts {
     private final Features features;
     private final HttpEndpoint http;
     private final GrpcEndpoint grpc;
+    private final AtomicBoolean isAccepting = new AtomicBoolean();
 
     /** Null if DNS is off. */
     private final @Nullable DnsEndpoint dns;
 
     /** Binds the ports. Connections wait until {@link #accept} is called. */
-    ServerPorts(ServerBase base, PortConfigs ports, Features features, Supplier<ServerState> state) throws IOException {
+    ServerPorts(
+            ServerBase base,
+            PortConfigs ports,
+            Features features,
+            Supplier<ServerState> state,
+            BooleanSupplier isClosed)
+            throws IOException {
         this.base = base;
         this.config = base.config();
         this.features = features;
         Resources resources = base.resources();
-        grpc = openGrpc(ports.grpc(), state);
+        grpc = openGrpc(ports.grpc(), state, isClosed);
         resources.add(() -> grpc.close(config.millis(Setting.SHUTDOWN_GRACE) / 5 * 3));
         http = resources.add(openHttp(ports.main(), ports.resources().httpConnections()));
+        http.closeWhile(isClosed, features::whileClosed);
         DnsPort dnsPort = features.dns();
         dns = dnsPort == null ? null : resources.add(dnsPort.open(config.eventLoops()));
         closeSlowConsumers(ports.clients().unread());
     }
 
-    /** Serves only the liveness and readiness checks on the main port. */
-    void acceptHealthChecks() {
-        http.acceptWhileStarting(features.whileStarting());
+    /** Accepts connections on the main port, for health checks. */
+    void acceptHttp() {
+        http.accept();
     }
 
+    /** Accepts connections on all ports. Calling it again has no effect. */
     void accept() {
+        if (isAccepting.getAndSet(true)) {
+            return;
+        }
         grpc.accept();
         http.accept();
         if (dns != null) {
@@ -110,7 +124,8 @@ final class ServerPorts {
         }
     }
 
-    private GrpcEndpoint openGrpc(PortConfig port, Supplier<ServerState> state) throws IOException {
+    private GrpcEndpoint openGrpc(PortConfig port, Supplier<ServerState> state, BooleanSupplier isClosed)
+            throws IOException {
         RequestLimits requests =
                 new RequestLimits(config.count(Setting.MAX_MESSAGE_BYTES), config.count(Setting.REQUESTS_PER_SECOND));
         base.node().startupGrace().watchConnections(port.limits().connections()::openedCount);
@@ -120,7 +135,7 @@ final class ServerPorts {
                     base.access(),
                     base.loops(),
                     requests,
-                    features.onGrpcPort(() -> state.get() == ServerState.READY));
+                    features.onGrpcPort(() -> state.get() == ServerState.READY, isClosed));
         } catch (IOException | RuntimeException failure) {
             // Most people choose only the main port, from which this one follows.
             throw new BindFailedException(

@@ -109,6 +109,8 @@ class ArchitectureTest {
     /** Besides the process, the workers and the Raft log. */
     private static final List<String> OWNERS_OF_THREADS = List.of(
             "transport.netty.NettyEventLoops",
+            // It may wait for days, and would occupy a worker.
+            "DelayedStart",
             // Logins and identity providers.
             "security.authentication.Issuers",
             "security.authentication.PasswordChecks",

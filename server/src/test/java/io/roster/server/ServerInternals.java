@@ -4,6 +4,7 @@ package io.roster.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.roster.server.admin.ConfigParts;
+import io.roster.server.admin.api.ServerState;
 import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.Registry;
@@ -34,6 +35,10 @@ public record ServerInternals(RosterServer server) {
 
     public List<ServerServiceDefinition> grpcServices() {
         return server.grpcServices();
+    }
+
+    public ServerState state() {
+        return server.state();
     }
 
     public List<Problem> problems() {

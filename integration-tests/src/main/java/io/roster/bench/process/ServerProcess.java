@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A process on this machine that the harness starts and stops. Thread: any. */
@@ -115,7 +116,14 @@ public final class ServerProcess implements AutoCloseable {
             command.addAll(List.of("-jar", jar.toString()));
         }
         command.addAll(options);
-        return launchCommand(command, settings, port, jar, Socket::isConnected);
+        boolean isMember = options.stream().anyMatch(option -> option.startsWith("--cluster-members="));
+        return launchLogged(
+                command,
+                settings,
+                port,
+                jar,
+                // A new member opens its ports for operators before it accepts clients.
+                log -> unused -> !isMember || Files.readString(log).contains(" serves on "));
     }
 
     /** The java command that runs this program. */
@@ -134,6 +142,15 @@ public final class ServerProcess implements AutoCloseable {
      */
     public static ServerProcess launchCommand(
             List<String> command, Map<String, String> settings, int port, Path program, Readiness readiness) {
+        return launchLogged(command, settings, port, program, log -> readiness);
+    }
+
+    private static ServerProcess launchLogged(
+            List<String> command,
+            Map<String, String> settings,
+            int port,
+            Path program,
+            Function<Path, Readiness> readinessByLog) {
         try {
             Path log = Files.createTempFile("roster-bench-", ".log");
             ProcessBuilder builder =
@@ -146,8 +163,8 @@ public final class ServerProcess implements AutoCloseable {
                     log,
                     address,
                     program,
-                    readiness,
-                    () -> launchCommand(command, settings, port, program, readiness));
+                    readinessByLog.apply(log),
+                    () -> launchLogged(command, settings, port, program, readinessByLog));
         } catch (IOException failure) {
             throw new BenchException("could not start " + command, failure);
         }

@@ -161,6 +161,7 @@ class PowerFailureIT {
                                 task -> new Thread(task, "start of server " + i).start()))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
+        servers.forEach(RosterProcess::awaitReady);
     }
 
     private String[] options(int server) {

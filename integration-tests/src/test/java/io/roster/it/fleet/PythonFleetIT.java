@@ -42,8 +42,11 @@ class PythonFleetIT {
 
     @Test
     void aProviderWithAPasswordStaysListedWhenItsFirstMemberFreezes() throws Exception {
-        // The client chooses a member at random, so the others start later.
+        // The client chooses a member at random, so the others start later. A new member needs to have met one.
         start(0);
+        start(1);
+        await().atMost(Timeouts.PROCESS).until(() -> members.get(0).isConnectedTo(1));
+        members.remove(1).stop();
         try (ClientProgram provider =
                 new ClientProgram(OtherClient.PYTHON_3_2, network, TestCluster.addresses(ports))) {
             provider.awaitConnected();

@@ -165,9 +165,10 @@ class RunbookIT {
 
         follow(LOST_DISK, cluster, 0);
 
-        assertThat(get(cluster, 0, ORDERS)).as("before it reaches the others").startsWith("503");
+        assertThat(get(cluster, 0, READY)).as("before it reaches the others").startsWith("503");
+        assertThat(get(cluster, 0, ORDERS)).startsWith("503");
         cluster.start(List.of(1));
-        await().atMost(Timeouts.EVENT).until(() -> get(cluster, 0, READY).startsWith("503"));
+        await().atMost(Timeouts.EVENT).until(() -> get(cluster, 0, READY).contains("waiting to replicate"));
         assertThat(get(cluster, 0, ORDERS)).startsWith("503");
         cluster.start(List.of(2));
         assertThatAllHaveTheData(cluster, "before-the-quorum-is-lost");

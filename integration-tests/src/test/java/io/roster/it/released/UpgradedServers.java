@@ -222,6 +222,7 @@ final class UpgradedServers implements AutoCloseable {
 
     void awaitConnections() {
         for (int i = 0; size() > 1 && i < size(); i++) {
+            process(servers.get(i)).awaitReady();
             try (MemberCalls calls = new MemberCalls(servers.get(i).port() + 1_000)) {
                 await().atMost(Timeouts.PROCESS).until(calls::isConnectedToAll);
             }

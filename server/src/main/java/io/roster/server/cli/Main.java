@@ -152,6 +152,17 @@ public final class Main {
             Logging.stop();
             stopped.countDown();
         }));
+        CompletableFuture<Void> announced = server.started().thenRun(() -> announce(config, server));
+        if (!announced.isDone()) {
+            System.out.println("Roster " + ServerVersion.text()
+                    + " waits for the durable data of its cluster, and accepts no clients yet; see roster status");
+        }
+        Systemd.reportReady();
+        ClassArchive.report();
+        stopped.await();
+    }
+
+    private static void announce(ServerConfig config, RosterServer server) {
         System.out.println(String.format(
                 Locale.ROOT,
                 "Roster %s serves on %s: main port %d (HTTP), gRPC port %d%s, %.2f s after the start of the JVM%s",
@@ -162,9 +173,6 @@ public final class Main {
                 server.dnsPort() == 0 ? "" : ", DNS port " + server.dnsPort(),
                 secondsSinceJvmStart(),
                 config.isOn(Setting.CONSOLE) ? "; console: " + url(config, server.port()) : ""));
-        Systemd.reportReady();
-        ClassArchive.report();
-        stopped.await();
     }
 
     private static String url(ServerConfig config, int port) {

@@ -94,7 +94,7 @@ public final class AccessControl implements AutoCloseable {
         this.audit = new AuditLog(Ticker.systemTicker(), wallMs);
         this.users = new KnownUsers(accounts);
         UsersFile content = new UsersFile(path);
-        this.logins = new LoginService(users::directory, tokens, audit, nowMs);
+        this.logins = new LoginService(users::directory, accounts, tokens, audit, nowMs);
         this.signOn = new SingleSignOn(users::directory, tokens, audit, nowMs);
         this.file = new UsersEditor(path, () -> read(content), workers);
         this.editor = new AccountEditor(file, logins, users);
@@ -409,7 +409,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Changes users, tokens and roles.
+     * Changes users, tokens and roles. Commands in a cluster need {@link AccountEditor#inCluster}.
      *
      * @throws RegistryException FAILED_PRECONDITION if authentication is off
      */

@@ -58,7 +58,7 @@ final class ExitCodesPage {
 
         | code | meaning |
         |---|---|
-        | %s | A port is in use, the server cannot resolve its own name in `--cluster-members`, or the data directory is not writable, is damaged, or belongs to a newer version or another product. |
+        | %s | A port is in use, the server cannot resolve its own name in `--cluster-members`, or the data directory is not writable, is damaged, has lost its Raft log, or belongs to a newer version or another product. |
         | %s | A [setting](server-settings.md) is invalid, or names a file that cannot be used. |
         | %s | The server ran out of memory. It exits so that a supervisor can restart it. |
         | %s | The server shut down after SIGTERM. The shutdown takes at most `--shutdown-grace`, plus `--leave-grace` in a cluster. |

@@ -156,8 +156,7 @@ public final class RemoteClients {
 
     /** A client that only subscribes, to show it to operators; it is not kept. */
     public RemoteClient describe(String id, ClientInfo info) {
-        return new RemoteClient(
-                new ClientIdentity(id, "", false, null, "", Map.of(), "", null, "", ""), this, info, 0);
+        return new RemoteClient(new ClientIdentity(id, "", false, null, "", Map.of(), "", null, "", ""), this, info, 0);
     }
 
     /** The client with this id, or null. */

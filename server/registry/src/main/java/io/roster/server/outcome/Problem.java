@@ -46,7 +46,7 @@ public record Problem(Kind kind, String reason, String remedy) {
         MEMBER_UNREACHABLE("is not connected to all members", "start or reconnect them"),
         DATA_LOST(
                 "has lost its durable data",
-                "stop all servers, move a new directory durable aside, and put the old one back or run roster restore"),
+                "stop all servers, and put the directory durable back or run roster restore"),
         CONFIG_HISTORY(
                 "drops old versions of configurations early",
                 "give the history more room, or lower --config-history-versions or --config-history-days"),

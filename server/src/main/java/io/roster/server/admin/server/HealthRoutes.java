@@ -91,12 +91,8 @@ public record HealthRoutes(
 
     /** The error for any other request to a server that starts. */
     public HttpError notYet() {
-        String reason = members.problem().isEmpty() ? durableTrouble() : members.problem();
+        String reason = members.isRemoved() || durableTrouble().isEmpty() ? members.problem() : durableTrouble();
         return HttpError.of(
-                503,
-                members.isRemoved()
-                        ? reason
-                        : "the server is starting"
-                                + (reason.isEmpty() ? "" : ": " + reason + ". Run roster status at another member"));
+                503, members.isRemoved() ? reason : "the server is starting" + (reason.isEmpty() ? "" : ": " + reason));
     }
 }

@@ -208,11 +208,14 @@ final class AccessCommands {
                 invocation.warnOfIgnored("with --sso", "--token-file");
                 new DeviceLogin(server, provider).run(out);
             }
-            var unused = server.registry()
-                    .listServices(ListServicesRequest.newBuilder()
-                            .setNamespace("*")
-                            .setPageSize(1)
-                            .build());
+            if (!connection.logsIn()) {
+                // Checks the token.
+                var unused = server.registry()
+                        .listServices(ListServicesRequest.newBuilder()
+                                .setNamespace("*")
+                                .setPageSize(1)
+                                .build());
+            }
             SavedLogin login = connection.toSave(server);
             login.save();
             out.println(

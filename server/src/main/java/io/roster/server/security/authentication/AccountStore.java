@@ -28,6 +28,9 @@ public interface AccountStore {
     /** The accounts now. */
     Accounts accounts();
 
+    /** Throws UNAVAILABLE while this member may lack accounts, because it does not have its durable data yet. */
+    default void checkPresent() {}
+
     /** Applies a command; completes when the change is on disk and in force on this server. */
     CompletableFuture<Void> execute(AccountCommand command);
 

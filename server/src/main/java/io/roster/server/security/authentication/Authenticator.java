@@ -89,15 +89,23 @@ public final class Authenticator {
                         && users.directory().byTokenDigest(ApiToken.sha256Of(secret)) != null);
     }
 
-    /** Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. */
+    /**
+     * Like {@link #authenticateToken(String)}; an invalid token is noted in the audit log. A member without its durable
+     * data cannot know that a token is invalid, and throws UNAVAILABLE.
+     */
     public Principal authenticateToken(String token, String from, String action) {
         try {
             Principal principal = authenticateToken(token);
+            if (principal.isForeign()) {
+                // Its grants may come from durable roles.
+                users.store().checkPresent();
+            }
             if (principal.isForeign() && recentUsers.getIfPresent(principal.name()) == null) {
                 recentUsers.put(principal.name(), true);
             }
             return principal;
         } catch (RegistryException refusal) {
+            users.store().checkPresent();
             audit.refused(refusal.callerOr(Principal.ANONYMOUS.name()), from, action, "the server", refusal.text());
             throw refusal;
         }

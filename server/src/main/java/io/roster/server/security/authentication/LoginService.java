@@ -35,6 +35,7 @@ public final class LoginService implements AutoCloseable {
     private static final long OUTAGE_SHOWN_MS = 900_000;
 
     private final Supplier<UserDirectory> directory;
+    private final AccountStore store;
     private final LoginTokens tokens;
     private final AuditLog audit;
     private final LongSupplier nowMs;
@@ -58,10 +59,17 @@ public final class LoginService implements AutoCloseable {
     private record UserAtHost(String user, String host) {}
 
     /**
+     * @param store has the durable users
      * @param nowMs a monotonic clock
      */
-    public LoginService(Supplier<UserDirectory> directory, LoginTokens tokens, AuditLog audit, LongSupplier nowMs) {
+    public LoginService(
+            Supplier<UserDirectory> directory,
+            AccountStore store,
+            LoginTokens tokens,
+            AuditLog audit,
+            LongSupplier nowMs) {
         this.directory = directory;
+        this.store = store;
         this.tokens = tokens;
         this.audit = audit;
         this.nowMs = nowMs;
@@ -190,20 +198,32 @@ public final class LoginService implements AutoCloseable {
     }
 
     private CompletableFuture<Principal> check(String name, String password, String host) {
-        return admit(name, password, host).whenComplete((user, failure) -> {
-            (failure == null ? accepted : refused).increment();
-            if (failure == null) {
-                acceptedNames.put(name, true);
-                acceptedNames.put(user.name(), true);
-                return;
-            }
-            // An unknown name may be a password that was typed into the wrong field.
-            boolean isKnown = directory.get().user(name) != null || acceptedNames.getIfPresent(name) != null;
-            String claimed = isKnown ? name : Principal.ANONYMOUS.name();
-            String caller =
-                    Futures.cause(failure) instanceof RegistryException denial ? denial.callerOr(claimed) : claimed;
-            audit.refused(caller, host, "login", "server", AuditLog.outcome(failure));
-        });
+        return admit(name, password, host)
+                .exceptionallyCompose(this::failIfCertain)
+                .whenComplete((user, failure) -> {
+                    (failure == null ? accepted : refused).increment();
+                    if (failure == null) {
+                        acceptedNames.put(name, true);
+                        acceptedNames.put(user.name(), true);
+                        return;
+                    }
+                    // An unknown name may be a password that was typed into the wrong field.
+                    boolean isKnown = directory.get().user(name) != null || acceptedNames.getIfPresent(name) != null;
+                    String claimed = isKnown ? name : Principal.ANONYMOUS.name();
+                    String caller = Futures.cause(failure) instanceof RegistryException denial
+                            ? denial.callerOr(claimed)
+                            : claimed;
+                    audit.refused(caller, host, "login", "server", AuditLog.outcome(failure));
+                });
+    }
+
+    /**
+     * Without its durable data, a member cannot know that a login is wrong. All names get the same error, so none is
+     * revealed.
+     */
+    private CompletableFuture<Principal> failIfCertain(Throwable failure) {
+        store.checkPresent();
+        return CompletableFuture.failedFuture(failure);
     }
 
     private CompletableFuture<Principal> admit(String name, String password, String host) {

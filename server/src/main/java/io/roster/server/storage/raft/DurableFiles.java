@@ -169,12 +169,18 @@ public final class DurableFiles {
         }
     }
 
+    /** Renames the directory of a log that cannot be used, and returns its new path. */
+    public static Path moveAside(Path directory) throws IOException {
+        return Files.move(
+                directory,
+                directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis()));
+    }
+
     private String replace(Path directory, Path written, ContentStore contents) throws IOException {
         DurableState state = read(directory, contents, true);
-        Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
         write(state, contents, written);
         UpgradeBackup.onRecovered(directory, written);
-        Files.move(directory, aside);
+        Path aside = moveAside(directory);
         try {
             Files.move(written, directory);
         } catch (IOException notReplaced) {

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
+import com.google.common.collect.Streams;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.outcome.Problem;
 import io.roster.server.text.Loggers;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -52,41 +52,64 @@ final class EarlierData {
         return isLost;
     }
 
-    Stream<Problem> problems() {
-        return Problem.Kind.DATA_LOST.because(
-                isLost ? directory + " is missing, or was at an earlier start" : "",
-                Problem.Kind.DATA_LOST.remedy() + ". To go on without that data, delete "
-                        + data.resolve(LOST).toAbsolutePath());
+    /** What is lost. */
+    String loss() {
+        return "the Raft log in " + directory + " is missing, or was at an earlier start";
+    }
+
+    /** The third way out, after the log and a backup. */
+    String acceptance() {
+        return "To go on without that data, delete " + data.resolve(LOST).toAbsolutePath();
     }
 
     /**
      * Compares the directory with what earlier runs have noted. Called before the log is opened.
      *
      * @param hasContents whether there are contents of configurations, the only trace that earlier releases leave
+     * @param isShared whether the log may be an incomplete copy
      */
-    void check(boolean hasContents) {
+    synchronized void check(boolean hasContents, boolean isShared) {
         Path seen = data.resolve(SEEN);
         Path lost = data.resolve(LOST);
+        boolean isGone = false;
         try {
             boolean hadData = Files.exists(seen) ? !read(seen).isEmpty() : hasContents;
-            String[] files = directory.toFile().list();
-            if (hadData && (files == null ? !Files.isDirectory(directory) : files.length == 0)) {
+            boolean hasRole = Files.exists(directory.resolve(CommandLog.ROLE_FILE));
+            boolean hasEntries = mayHaveEntries();
+            isGone = hadData && !hasEntries;
+            if (isGone) {
                 write(lost, read(seen));
                 write(seen, "");
-            } else if (Files.exists(directory.resolve(CommandLog.ROLE_FILE))
-                    && !logId().isEmpty()
-                    && logId().equals(read(lost))) {
-                Files.delete(lost);
+                if (isShared && hasRole) {
+                    // With its former id, this member would vote as if it still had the entries.
+                    log.warn(
+                            "{} has lost its Raft log, and is moved to {}",
+                            directory,
+                            DurableFiles.moveAside(directory));
+                }
+            } else if (hasRole && hasEntries && (read(lost).isEmpty() ? !isShared : logId().equals(read(lost)))) {
+                Files.deleteIfExists(lost);
             }
         } catch (IOException failure) {
             log.warn("a loss of durable data may go unnoticed: {}", PrivateFiles.problem(failure));
         }
-        isLost = Files.exists(lost);
+        isLost = isGone || Files.exists(lost);
+    }
+
+    /** Entries and snapshots lie in subdirectories. A directory that cannot be read is another error, and no loss. */
+    private boolean mayHaveEntries() {
+        File root = directory.toFile();
+        return root.exists()
+                && Streams.stream(com.google.common.io.Files.fileTraverser().depthFirstPreOrder(root))
+                        .filter(file -> !file.getName().equals("lost+found"))
+                        .anyMatch(file -> file.isFile()
+                                ? directory.relativize(file.toPath()).getNameCount() > 2
+                                : !file.canRead());
     }
 
     /**
-     * Notes that the log has users' data. A copy from other members makes up for a loss. If all of them have lost their
-     * data, a write begins a new log, and the member that creates it keeps the problem.
+     * Notes that the log has users' data. A copy from other members makes up for a loss, but a new log that this
+     * server has created does not.
      */
     synchronized void onData() {
         try {

@@ -3,7 +3,6 @@
 package io.roster.server.storage.raft;
 
 import io.roster.proto.cluster.v1.LogStatus;
-import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Loggers;
@@ -50,6 +49,7 @@ public final class LocalLog {
     private final EarlierData earlier;
 
     private volatile boolean isShared;
+    private volatile boolean isRestoring;
     private volatile boolean hasStartedEmpty = true;
 
     /** Why the cluster takes no write through this member, or empty. */
@@ -94,6 +94,13 @@ public final class LocalLog {
         return missing.isKnown();
     }
 
+    /**
+     * Whether this server lacks durable data that its cluster has, has had or may have. It must then reject clients.
+     */
+    public boolean isLacking() {
+        return missing.isLacking() || earlier.isLost();
+    }
+
     /** Whether this server has lost the durable data of an earlier run. */
     public boolean hasLostData() {
         return earlier.isLost();
@@ -136,15 +143,29 @@ public final class LocalLog {
         var unused = commands.open();
     }
 
+    /**
+     * Finds out whether the log of an earlier run has disappeared.
+     *
+     * @throws IOException if it has, and no other server can have a copy
+     */
+    public void checkForLoss() throws IOException {
+        checkForLoss(Files.isDirectory(directory.resolveSibling(DurableStore.CONTENTS)));
+    }
+
+    private void checkForLoss(boolean hasContents) throws IOException {
+        earlier.check(hasContents, isShared);
+        if (isShared) {
+            missing.hasCopy(exists());
+        } else if (earlier.isLost()) {
+            throw new IOException("this server has lost its durable data: " + earlier.loss()
+                    + ". Put that directory back, or restore a backup with roster restore. " + earlier.acceptance());
+        }
+    }
+
     /** Begins to restore the data of an earlier run, if there is any. Returns at once. */
     public void startRestoring() {
-        earlier.check(Files.isDirectory(directory.resolveSibling(DurableStore.CONTENTS)));
-        if (!isShared) {
-            earlier.problems()
-                    .forEach(loss -> log.error(
-                            "the durable data of earlier runs is gone: {}; {}", loss.reason(), loss.remedy()));
-        }
         if (Files.isDirectory(directory)) {
+            isRestoring = true;
             var unused = commands.open();
         }
     }
@@ -170,7 +191,7 @@ public final class LocalLog {
 
     /**
      * Waits until the data of an earlier run is visible. If no server that has it can be reached, it follows later. A server
-     * that {@linkplain #isCopying needs a copy} waits for it, however long that takes.
+     * that knows of a member with the data waits for its copy, however long that takes.
      *
      * @throws IOException if it cannot be used
      */
@@ -179,17 +200,14 @@ public final class LocalLog {
             try {
                 if (missing.isElsewhere()) {
                     openForOthers();
-                } else if (isCopying()) {
-                    // Opening the log could create a new one.
-                    Threads.sleep(WaitingCommands.RETRY_MS, "waiting for the other members");
-                    continue;
                 }
                 commands.awaitOpen();
             } catch (CommandLog.UnreachableException later) {
                 log.warn(
                         "{}: {}", isCopying() ? missing.reason() : "starting without durable data", later.getMessage());
             }
-        } while (isCopying());
+        } while (missing.isElsewhere());
+        isRestoring = false;
         hasStartedEmpty = applier.state().configs().revision() == 0;
     }
 
@@ -204,33 +222,49 @@ public final class LocalLog {
 
     /** The current problems of the Raft log, including missing or lost data. */
     public Stream<Problem> problems() {
-        // While others may have the data, its loss here needs no restore.
-        return Stream.concat(
-                commands.problems(),
-                missing.reason().isEmpty() ? earlier.problems() : Problem.Kind.REPLICA.because(missing.reason()));
+        return Stream.concat(commands.problems(), problemsOfData());
+    }
+
+    /** While others may have the data, its loss here needs no restore. */
+    private Stream<Problem> problemsOfData() {
+        if (earlier.isLost() && (missing.reason().isEmpty() || missing.isLostByAll())) {
+            return Problem.Kind.DATA_LOST.because(
+                    earlier.loss(), Problem.Kind.DATA_LOST.remedy() + ". " + earlier.acceptance());
+        }
+        return (missing.isLostByAll() ? Problem.Kind.DATA_LOST : Problem.Kind.REPLICA).because(missing.reason());
+    }
+
+    /** Why this server may lack durable data; empty if it lacks none. */
+    private String whyMissing() {
+        String reason = missing.reason();
+        return reason.isEmpty() && earlier.isLost() ? "this server has lost its durable data" : reason;
     }
 
     DurableLogView view() {
         DurableLogView view = commands.view();
-        if (isCopying()) {
-            return view.with(missing.reason(), 0);
+        if (isCopying() || isLacking()) {
+            return view.with(whyMissing(), 0);
         }
         return view.with(view.problem().isEmpty() ? clusterProblem.get() : view.problem(), waiting.failed());
     }
 
     void checkPresent() {
-        String reason = missing.reason();
+        String reason = isRestoring && !isLacking() ? "the server is reading its durable data" : whyMissing();
         if (!reason.isEmpty()) {
             throw RegistryException.unavailable(reason).retryAfter(WaitingCommands.RETRY_MS);
         }
     }
 
     boolean hasStartedEmpty() {
-        return hasStartedEmpty || earlier.isLost();
+        return hasStartedEmpty;
     }
 
     /** Blocks; only {@link ReopeningLog} calls it. */
     CommandLog open() throws IOException {
+        if (isOnDisk && !isShared) {
+            // A log that is reopened after a failure would otherwise be replaced by an empty one.
+            checkForLoss(false);
+        }
         noteIfDiscarded();
         try {
             CommandLog opened = openAtLeastForReads();

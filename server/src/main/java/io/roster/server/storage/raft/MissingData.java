@@ -16,6 +16,10 @@ final class MissingData {
     private static final String UNKNOWN =
             "waiting for a quorum, because the other members may have durable data that this server lacks";
 
+    private static final String LOST_BY_ALL =
+            "the cluster has lost its durable data. Put a member's log back or restore a"
+                    + " backup; to go on without that data, delete the file durable.lost on all members";
+
     /** The last answer of each member. */
     private final Map<String, LogStatus> others = new HashMap<>();
 
@@ -23,15 +27,29 @@ final class MissingData {
     private boolean hasCopy = true;
     private boolean hasLost;
     private volatile String reason = "";
+    private volatile boolean isLacking;
 
     /** Why this server may lack durable data; empty if it lacks none. */
     String reason() {
         return reason;
     }
 
+    /**
+     * Whether this server must not respond to clients. When the members create their first log, one of them can look
+     * for a moment as if it had data. So a member that has found that there is none goes on until the contrary is
+     * certain.
+     */
+    boolean isLacking() {
+        return isLacking;
+    }
+
     /** Whether this server knows of data that it lacks. */
     boolean isKnown() {
-        return isElsewhere() || reason.equals(LOST);
+        return !reason.isEmpty() && !reason.equals(UNKNOWN);
+    }
+
+    boolean isLostByAll() {
+        return reason.equals(LOST_BY_ALL);
     }
 
     boolean isElsewhere() {
@@ -70,11 +88,12 @@ final class MissingData {
             reason = "";
         } else if (others.values().stream().anyMatch(MissingData::hasData)) {
             reason = COPYING;
-        } else if (asked < size && (hasLost || others.values().stream().anyMatch(LogStatus::getHadData))) {
-            reason = LOST;
+        } else if (hasLost || others.values().stream().anyMatch(LogStatus::getHadData)) {
+            reason = asked < size ? LOST : LOST_BY_ALL;
         } else {
             reason = asked > size / 2 ? "" : UNKNOWN;
         }
+        isLacking = isElsewhere() ? isLacking || isConfirmed() : !reason.isEmpty();
     }
 
     private static boolean hasData(LogStatus member) {

@@ -122,6 +122,7 @@ public final class GrpcEndpoint implements Http2Server {
         if (!port.proxies().isEmpty()) {
             builder.intercept(new ForwardedCalls(port.proxies()));
         }
+        builder.intercept(services.gate());
         services.connections().forEach(builder::addTransportFilter);
 
         LongAdder unaryCalls = new LongAdder();

@@ -22,6 +22,7 @@ import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -110,18 +111,17 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Accepts connections from now on, but serves only some routes until {@link #accept} is called.
+     * Serves other routes while a condition holds. Called before {@link #accept}.
      *
-     * @param routes the health of the server; it answers everything else with an error
+     * @param isClosed called for each request, on event loops
+     * @param newRouter called at the first request that needs it; see {@link Router#only}
      */
-    public void acceptWhileStarting(Router routes) {
-        handler.whileStarting(routes);
-        connections.accept();
+    public void closeWhile(BooleanSupplier isClosed, Supplier<Router> newRouter) {
+        handler.closeWhile(isClosed, newRouter);
     }
 
-    /** Accepts connections from now on, and serves everything. */
+    /** Accepts connections from now on. */
     public void accept() {
-        handler.whileStarting(null);
         connections.accept();
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.http;
 
+import com.google.common.base.Suppliers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
@@ -16,6 +17,7 @@ import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.TrustedProxies;
 import io.roster.server.transport.UnreadResponses;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,8 @@ final class RequestHandler {
     private final Executor workers;
     private volatile @Nullable Router router;
 
-    /** The routes while the server starts; null when it serves everything. */
-    private volatile @Nullable Router starting;
+    private volatile BooleanSupplier isClosed = () -> false;
+    private volatile Supplier<Router> whileClosed = Router::new;
 
     /**
      * @param newRouter creates the routes at the first request, so that the start of the server is faster
@@ -164,16 +166,16 @@ final class RequestHandler {
                 exchange, router().find(exchange.method(), exchange.path()).permission());
     }
 
-    /** Sets the routes while the server starts, or ends this with null. */
-    void whileStarting(@Nullable Router routes) {
-        starting = routes;
+    /** See {@link HttpEndpoint#closeWhile}. */
+    void closeWhile(BooleanSupplier condition, Supplier<Router> newRoutes) {
+        whileClosed = Suppliers.memoize(newRoutes::get);
+        isClosed = condition;
     }
 
     /** Two first requests at once may both create a router; the two are equal. */
     private Router router() {
-        Router first = starting;
-        if (first != null) {
-            return first;
+        if (isClosed.getAsBoolean()) {
+            return whileClosed.get();
         }
         Router present = router;
         if (present == null) {
@@ -185,7 +187,7 @@ final class RequestHandler {
 
     /** Answers a complete request: on its loop if it is short, else on another thread. Called on the loop. */
     void handle(Exchange exchange) {
-        Router known = starting == null ? router : null;
+        Router known = isClosed.getAsBoolean() ? null : router;
         Router.Route route = known == null ? null : known.find(exchange.method(), exchange.path());
         if (route != null && route.isShort() && exchange.body().length <= MAX_SHORT_BYTES) {
             exchange.continueOnLoop();

@@ -4,6 +4,7 @@ package io.roster.server.transport.http;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.roster.server.security.principal.Permission;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -95,15 +96,17 @@ public final class Router {
     }
 
     /**
-     * A router for a server that does not serve. Requests without a route get the error whatever their credentials: it
-     * cannot check those of every API, and a client does not retry after a 403.
+     * A router with only some of these routes, for a server that does not serve. Other requests get the error whatever
+     * their credentials: it cannot check those of every API, and a client does not retry after a 403.
      */
-    public static Router unavailable(Supplier<HttpError> error) {
+    public Router only(Predicate<String> paths, Supplier<HttpError> error) {
         Router router = new Router(PlainApi.INSTANCE, (exchange, allowed) -> {
             HttpError now = error.get();
             PlainApi.writeError(exchange, now.status(), now.text());
         });
         router.unavailable = error;
+        router.exact.putAll(Maps.filterKeys(exact, paths::test));
+        router.repeated.putAll(repeated);
         return router;
     }
 

@@ -168,7 +168,7 @@ class ChangingClusterTest {
         int secondPort = Ports.free();
         String[] members = {"127.0.0.1:" + firstPort, "127.0.0.1:" + secondPort};
         ManagedChannel first = start(firstPort, members);
-        assertThat(refusalOfRead(first)).startsWith("UNAVAILABLE: waiting for a quorum");
+        assertThat(refusalOfRead(first)).startsWith("UNAVAILABLE: the server is starting: waiting for a quorum");
 
         start(secondPort, members);
 

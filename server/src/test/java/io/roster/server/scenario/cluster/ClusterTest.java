@@ -112,6 +112,8 @@ class ClusterTest {
      */
     private static boolean isShared(RosterServer one, RosterServer other, Path ofOne, Path ofOther, long timeoutMs)
             throws IOException {
+        one.started().join();
+        other.started().join();
         ManagedChannel toOne = channel(one, ofOne);
         ManagedChannel toOther = channel(other, ofOther);
         try {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.config.ReadIndex;
 import io.roster.server.config.ReturningListeners;
+import io.roster.server.fixture.client.Peer;
 import io.roster.server.fixture.server.Directories;
 import io.roster.server.fixture.server.Site;
 import java.io.IOException;
@@ -93,11 +94,15 @@ class FirstMeetingTest extends LetteredServers {
             Directories.delete(data(each).resolve("durable"));
         }
 
-        start("ABC", "ABC");
+        launch("ABC", "ABC");
 
         eventually(() -> assertThat(site('B').roster("status"))
                 .contains("3 of 3 servers", name('A') + " has lost its durable data"));
         assertThat(data('A').resolve("durable")).doesNotExist();
+        assertThat(Peer.at("127.0.0.1").http(site('B').port(), "GET /metrics"))
+                .contains("roster_problem{kind=\"data-lost\"} 1");
+        assertThat(letters("ABC").map(this::readiness)).containsOnly(503);
+        assertThatThrownBy(() -> site('B').history("a")).hasMessageContainingAll("UNAVAILABLE", "durable.lost");
         for (char each : letters("ABC").toList()) {
             Files.deleteIfExists(data(each).resolve("durable.lost"));
         }

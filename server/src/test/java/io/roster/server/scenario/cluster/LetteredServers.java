@@ -28,6 +28,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +54,9 @@ abstract class LetteredServers {
             Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(6).sorted().toList();
 
     final Map<Character, Site> running = new ConcurrentHashMap<>();
+    /** Further settings of all servers. */
+    final Map<Setting, Object> settings = new HashMap<>();
+
     boolean hasFiles = true;
     boolean isDurable = true;
     boolean savesState;
@@ -100,7 +104,14 @@ abstract class LetteredServers {
         eventually(() -> assertThat(members('A').getChangeable()).isTrue());
     }
 
+    /** Starts servers side by side, and waits until they are ready. */
     void start(String servers, String list) {
+        launch(servers, list);
+        letters(servers).map(this::site).forEach(Site::awaitReady);
+    }
+
+    /** The same for servers that may have to wait for others, or for an operator. */
+    void launch(String servers, String list) {
         letters(servers)
                 .map(server -> CompletableFuture.runAsync(() -> start(server, list), Threads.oneEach("start")))
                 .toList()
@@ -110,7 +121,8 @@ abstract class LetteredServers {
     void start(char server, String list) {
         try {
             write(String.valueOf(server), list);
-            Map<Setting, Object> settings = Map.of(
+            Map<Setting, Object> own = new HashMap<>(settings);
+            own.putAll(Map.of(
                     Setting.DNS_PORT,
                     0,
                     Setting.WARM_START,
@@ -122,8 +134,8 @@ abstract class LetteredServers {
                     Setting.CLUSTER_PORT,
                     name(server).replaceFirst(".*:", ""),
                     Setting.CLUSTER_MEMBERS,
-                    hasFiles ? "file:" + file(server) : String.join(",", names(list)));
-            running.put(server, new Site(data(server), settings));
+                    hasFiles ? "file:" + file(server) : String.join(",", names(list))));
+            running.put(server, new Site(data(server), own));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

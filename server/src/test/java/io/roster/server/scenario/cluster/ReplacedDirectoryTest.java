@@ -8,12 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.fixture.server.Directories;
 import io.roster.server.fixture.server.Site;
-import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +73,7 @@ class ReplacedDirectoryTest extends LetteredServers {
         eventually(() -> assertThat(readiness('A')).isEqualTo(503));
         assertThatThrownBy(() -> site('A').history("a")).hasMessageStartingWith("UNAVAILABLE");
         eventually(() -> assertThat(resolve('A', "db")).isEqualTo(Rcode.SERVFAIL));
-        assertThatThrownBy(() -> site('A').roster("status"))
-                .hasMessageContainingAll("waiting to replicate", "at another member");
+        assertThat(site('A').roster("status")).contains("waiting to replicate");
         eventually(() -> assertThat(site('C').roster("status"))
                 .contains("run roster recover on " + name('C'), name('B') + " has no usable copy")
                 .doesNotContain("check its disk"));
@@ -124,17 +121,16 @@ class ReplacedDirectoryTest extends LetteredServers {
         stop("ABC");
         Directories.delete(data('A').resolve("durable"));
         Directories.delete(data('B'));
-        start("B", "ABC");
 
-        var starting = CompletableFuture.runAsync(() -> start("A", "ABC"), Threads.oneEach("start"));
+        launch("AB", "ABC");
 
         eventually(() ->
                 assertThat(site('B').problems()).anyMatch(each -> each.reason().contains("has had durable data")));
         assertThatThrownBy(() -> site('B').history("a")).hasMessageStartingWith("UNAVAILABLE");
-        assertThat(starting).isNotDone();
+        assertThat(letters("AB").map(this::readiness)).containsOnly(503);
         files().recover(data('C'));
         start("C", "ABC");
-        starting.join();
+        site('B').awaitReady();
         awaitNoProblems("ABC");
         site('B').awaitContent("a", "first");
     }

@@ -54,7 +54,10 @@ class WrongClockTest extends Sites {
         Site right =
                 others.stream().map(started -> opened(started.join())).toList().get(0);
 
+        right.awaitReady();
+
         Site wrong = shiftedMember(ports);
+        wrong.awaitReady();
 
         assertThat(List.of(lastRefTime(wrong), lastRefTime(right)))
                 .allMatch(ms -> Math.abs(ms - System.currentTimeMillis())

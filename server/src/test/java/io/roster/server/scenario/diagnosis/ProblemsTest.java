@@ -12,11 +12,8 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.proto.v1.View;
 import io.roster.proto.v1.WatchRequest;
-import io.roster.server.config.ReadIndex;
-import io.roster.server.config.ReturningListeners;
 import io.roster.server.fixture.Eventually;
 import io.roster.server.fixture.Ports;
-import io.roster.server.fixture.server.Directories;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
 import io.roster.server.settings.Setting;
@@ -244,39 +241,5 @@ class ProblemsTest extends Sites {
         Files.delete(obstacle);
         awaitNoProblem(site);
         site.publish("again", "x");
-    }
-
-    @Test
-    @Tag("server")
-    void aLostLogIsAProblemUntilItIsBackOrAnOperatorAcceptsIt() throws IOException {
-        try (Site first = site("one")) {
-            first.register("db", Site.persistent(1));
-        }
-        Path log = folder.resolve("one/durable");
-        Path aside = Files.move(log, folder.resolve("aside"));
-        String series = "roster_problem{kind=\"data-lost\"}";
-        try (Site empty = site("one")) {
-            empty.publish("new", "x");
-        }
-        try (Site restarted = site("one")) {
-            awaitProblem(restarted, "has lost its durable data", series);
-            assertThat(new ReturningListeners(restarted.parts().configs().store, ReadIndex.ALWAYS_CURRENT)
-                            .isAbsenceRemoval())
-                    .as("whether listeners lose their content")
-                    .isFalse();
-        }
-
-        Directories.copy(aside, log);
-        try (Site repaired = site("one")) {
-            awaitNoProblem(repaired);
-        }
-
-        Directories.delete(log);
-        try (Site empty = site("one")) {
-            awaitProblem(empty, "delete " + folder.resolve("one/durable.lost"), series);
-            Files.delete(folder.resolve("one/durable.lost"));
-            awaitNoProblem(empty);
-        }
-        assertThat(site("one").problems()).isEmpty();
     }
 }

@@ -20,9 +20,11 @@ class LongMetadataTest extends Sites {
     private static final Map<Setting, Object> SETTINGS = Map.of(Setting.LEAVE_GRACE, 0, Setting.WARM_START, true);
 
     @Test
-    void itAppliesBeforeTheMembersHaveMet() {
-        List<Integer> ports = List.of(Ports.free(), Ports.free());
+    void itAppliesBeforeAllMembersHaveMet() {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         Site first = opened(member(ports.get(0), ports, SETTINGS));
+        opened(member(ports.get(2), ports, SETTINGS));
+        first.awaitReady();
 
         first.register("orders", wide(1));
 

@@ -22,6 +22,7 @@ import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.TcpProxy;
 import io.roster.server.fixture.migration.MirroredData;
+import io.roster.server.fixture.server.Directories;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Site.Api;
 import io.roster.server.fixture.server.Sites;
@@ -238,7 +239,7 @@ class MoveDataLossTest extends Sites {
         Path log = data.resolve("durable");
         Path older = images.resolve("older");
         switch (loss) {
-            case LOG_REMOVED, CLUSTER_WIPED -> delete(log);
+            case LOG_REMOVED, CLUSTER_WIPED -> Directories.loseLog(data);
             case BIT_FLIP_AND_RECOVER, CLUSTER_RECOVERED -> {
                 copy(images.resolve("crashed-log"), log);
                 byte[] bytes = Files.readAllBytes(lastSegment(log));

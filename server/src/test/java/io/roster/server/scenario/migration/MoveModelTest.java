@@ -297,7 +297,7 @@ class MoveModelTest extends Sites {
             if (fault != Fault.RESTART) {
                 had.clear();
                 shown.clear();
-                Directories.delete(data.resolve("durable"));
+                Directories.loseLog(data);
             }
             if (fault == Fault.RESTORE_BACKUP) {
                 Path backup = folder.resolve(name + ".backup");

@@ -325,10 +325,9 @@ class DamagedFilesTest extends Sites {
     }
 
     @Test
-    void aMissingRaftLogIsReported() throws IOException {
+    void aMissingRaftLogStopsTheStart() throws IOException {
         Leftovers.delete(data.resolve("durable"));
-        start().close();
-        assertThat(warnings.about(data.resolve("durable"))).contains("roster restore");
+        assertThatThrownBy(this::start).hasMessageContaining("roster restore");
 
         FILES.restore(images.resolve("backup"), data);
         assertThat(show(start())).isEqualTo(expected);

@@ -45,7 +45,8 @@ class LdapLoginTest {
             Path file = Files.writeString(folder.resolve("users.json"), USERS.formatted(ldap.url(), rule));
             UserDirectory users = new UsersFile(file).read();
             LoginTokens tokens = new LoginTokens(new byte[32], 60_000, () -> 0);
-            try (LoginService logins = new LoginService(() -> users, tokens, new AuditLog(), () -> 0)) {
+            try (LoginService logins =
+                    new LoginService(() -> users, AccountStore.NONE, tokens, new AuditLog(), () -> 0)) {
                 return logins.verify("developer", "secret", "127.0.0.1").join();
             }
         }

@@ -22,7 +22,11 @@ class LoginServiceTest {
     private final UserDirectory users = new UserDirectory();
     private long nowMs = 1_000_000;
     private final LoginService logins = new LoginService(
-            () -> users, new LoginTokens(new byte[32], 60_000, () -> nowMs), new AuditLog(), () -> nowMs);
+            () -> users,
+            AccountStore.NONE,
+            new LoginTokens(new byte[32], 60_000, () -> nowMs),
+            new AuditLog(),
+            () -> nowMs);
 
     LoginServiceTest() {
         Principal deployer = new Principal("deployer", List.of());

@@ -5,6 +5,7 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.CommandLog;
+import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.text.Loggers;
 import java.io.IOException;
@@ -86,8 +87,7 @@ final class LogPreparation {
     private static void setAside(Path directory, LogPeers peers, String problem) throws IOException {
         // A new copy would not fit, and the present one may still be good for reads.
         FullDiskLog.rejectIfFull(directory, peers);
-        Path aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis());
-        Files.move(directory, aside);
+        Path aside = DurableFiles.moveAside(directory);
         log.error("{}; the files are now in {}, and the data is copied from other servers", problem, aside);
     }
 
