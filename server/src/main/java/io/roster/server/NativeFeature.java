@@ -101,6 +101,7 @@ public final class NativeFeature {
                 streams,
                 addresses,
                 access,
+                parts.accounts,
                 node.clients().usages(),
                 members);
     }

@@ -47,6 +47,7 @@ final class ClusterRecorder {
                 operator.require(request);
             }
             revokeALogin(operator);
+            revokeATokenOfTheFile(operator);
             logOut(operator);
             overrideAsAWriter(operator);
             await().atMost(Timeouts.PROCESS)
@@ -83,6 +84,11 @@ final class ClusterRecorder {
         facts.setProperty("revoked-login", logIn(operator, "ann"));
         operator.require("roster.v1.Operator/RevokeLogins {user:'ann'}");
         facts.setProperty("valid-login", logIn(operator, "ann"));
+    }
+
+    private void revokeATokenOfTheFile(TextClient operator) throws Exception {
+        operator.require("roster.v1.Operator/DeleteToken {name:'leaked'}");
+        facts.setProperty("revoked-token", "roster_leaked");
     }
 
     private void logOut(TextClient operator) throws Exception {

@@ -174,8 +174,8 @@ class ReleasedClusterIT {
         try (TextClient user = new TextClient(server.port(), server.grpcPort(), state.messages())) {
             user.useToken(facts.getProperty("valid-login"));
             user.require(READ);
-            for (String login : List.of("revoked-login", "ended-login")) {
-                // Release 0.5 has stored no logouts.
+            for (String login : List.of("revoked-login", "ended-login", "revoked-token")) {
+                // Release 0.5 has stored no logouts, and 0.9 no revoked tokens.
                 if (facts.containsKey(login)) {
                     user.useToken(facts.getProperty(login));
                     assertThat(user.call(READ).status()).as(login).isEqualTo("UNAUTHENTICATED");

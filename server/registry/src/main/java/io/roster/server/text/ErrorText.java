@@ -72,6 +72,17 @@ public enum ErrorText implements Template {
     NO_SUCH_USER("there is no user {0}"),
     IN_USERS_FILE("{0} is in the users file, so it can be changed only by editing that file"),
     IN_USERS_FILE_ALREADY("{0} is already in the users file"),
+    IN_USERS_FILES(
+            "nothing was changed, because {0} is in the users file of {1}. In a cluster, edit {2} on every member"),
+    TOKEN_ONLY_IN_FILES("the token was not created, because this cluster keeps no durable data (--durable=false). Run"
+            + " roster new-token, and add the token to {0} on every member"),
+    TOKEN_NOT_REVOKED("the token {0} was not revoked: {1}. To revoke it now, remove it from {2} on every member"),
+    TOO_MANY_REVOKED_TOKENS("the limit of {0} revoked tokens of the users file is reached"),
+    USERS_FILE_UNKNOWN("nothing was changed, because {0} has a different users file and did not say what it contains."
+            + " It is not responding, or runs 0.9. Repair, stop or upgrade it, or make the files equal"),
+    ACCOUNTS_NOT_APPLIED("the change is stored, but these members have not applied it and still use the former"
+            + " accounts: {0}. Repair or stop them (see roster status)"),
+    TOKEN_TAKEN_BACK("the new token {0} was deleted again: {1}"),
     USERS_FILE_UNWRITABLE("the users file cannot be changed: {0}"),
     MEMBERS_CHANGED("the members were not changed: another change came first. Try again"),
     NO_SUCH_MEMBER("{0} is not a member. The members are {1}"),
@@ -104,8 +115,6 @@ public enum ErrorText implements Template {
     LOGOUT_NOT_STORED("You are logged out, but a copy of your cookie may still work on other members or"
             + " after a restart, because the logout was not stored ({0}). To end all your logins, an"
             + " operator can run: roster user revoke {1}"),
-    ONLY_THIS_USERS_FILE("The other members still accept the old credential of {0}, because only the users file"
-            + " of {1} was changed. Copy that file to them, unless they share it."),
     HIDDEN_BY_USERS_FILE("The credential and grants of {0} stay as they were, because the users file has an"
             + " entry with that name. Change or remove that entry."),
     NACOS_TOKENS_STAY("Tokens that Nacos issues for {0} stay valid, because --nacos-tokens is on. Change the"

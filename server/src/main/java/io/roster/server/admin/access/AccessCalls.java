@@ -13,6 +13,7 @@ import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
 import io.roster.proto.v1.RevokeLoginsRequest;
 import io.roster.proto.v1.RevokeLoginsResponse;
+import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
@@ -24,6 +25,7 @@ import io.roster.server.security.principal.Grant.Scope;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,36 +48,17 @@ public final class AccessCalls {
                         .addAllPrincipals(Lists.transform(operations.principals(caller), AccessCalls::message))
                         .build());
         methods.now(OperatorGrpc.getListUserRolesMethod(), (request, caller) -> roles(operations.accounts(caller)));
-        methods.later(OperatorGrpc.getSetUserMethod(), (user, caller) -> {
-            var grants = grants(user.getName(), user.getGrantsList());
-            String password = user.hasPassword() ? user.getPassword() : null;
-            return operations.change(
-                    caller, "SetUser", user.getName(), AuditDetails.of(grants, user.getRolesList()), editor -> {
-                        SetUserResponse.Builder response = SetUserResponse.newBuilder();
-                        if (password != null && editor.accounts().find(user.getName()) != null) {
-                            response.setNotice(LoginRevoker.afterPasswordChange(user.getName()))
-                                    .addAllWarnings(
-                                            CredentialWarnings.encode(warnings.ofAssignedPassword(user.getName())));
-                        } else if (editor.accounts().find(user.getName()) != null) {
-                            response.addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(user.getName())));
-                        }
-                        return editor.setUser(user.getName(), password, grants, user.getRolesList())
-                                .thenApply(done -> response.build());
-                    });
-        });
+        methods.later(OperatorGrpc.getSetUserMethod(), (user, caller) -> setUser(operations, user, caller));
         methods.later(
-                OperatorGrpc.getRevokeLoginsMethod(),
-                (whose, caller) -> revoke(operations, recent, whose, caller)
-                        .thenApply(response -> response.addAllWarnings(
-                                        CredentialWarnings.encode(warnings.ofDurableChange()))
-                                .build()));
+                OperatorGrpc.getRevokeLoginsMethod(), (whose, caller) -> revoke(operations, recent, whose, caller));
         methods.later(
                 OperatorGrpc.getDeleteUserMethod(),
-                (user, caller) -> operations.change(caller, "DeleteUser", user.getName(), editor -> {
-                    var response = DeleteUserResponse.newBuilder()
-                            .addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(user.getName())));
-                    return editor.deleteUser(user.getName()).thenApply(done -> response.build());
-                }));
+                (user, caller) -> operations
+                        .change(caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName()))
+                        .thenApply(unreached -> DeleteUserResponse.newBuilder()
+                                .addAllWarnings(
+                                        CredentialWarnings.encode(warnings.ofAccount(user.getName(), unreached)))
+                                .build()));
         methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
             String name = request.getRole().getName();
             var grants = grants(name, request.getRole().getGrantsList());
@@ -93,39 +76,66 @@ public final class AccessCalls {
         methods.later(OperatorGrpc.getCreateTokenMethod(), (request, caller) -> {
             var grants = grants(request.getName(), request.getGrantsList());
             return operations
-                    .change(
-                            caller,
-                            "CreateToken",
-                            request.getName(),
-                            AuditDetails.of(grants, List.of()),
-                            editor -> editor.createToken(request.getName(), grants))
+                    .createToken(caller, request.getName(), grants)
                     .thenApply(token -> CreateTokenResponse.newBuilder()
                             .setToken(token.secret())
                             .build());
         });
         methods.later(
                 OperatorGrpc.getDeleteTokenMethod(),
-                (token, caller) -> operations.change(caller, "DeleteToken", token.getName(), editor -> {
-                    var response = DeleteTokenResponse.newBuilder()
-                            .addAllWarnings(CredentialWarnings.encode(warnings.ofAccount(token.getName())));
-                    return editor.deleteToken(token.getName()).thenApply(done -> response.build());
-                }));
+                (token, caller) -> operations
+                        .change(caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName()))
+                        .thenApply(unreached -> DeleteTokenResponse.newBuilder()
+                                .addAllWarnings(
+                                        CredentialWarnings.encode(warnings.ofAccount(token.getName(), unreached)))
+                                .build()));
     }
 
-    private static CompletableFuture<RevokeLoginsResponse.Builder> revoke(
+    private static CompletableFuture<SetUserResponse> setUser(
+            AccessOperations operations, SetUserRequest user, Caller caller) {
+        String name = user.getName();
+        var grants = grants(name, user.getGrantsList());
+        String password = user.hasPassword() ? user.getPassword() : null;
+        boolean replacesPassword = password != null && operations.isDurable(name);
+        return operations
+                .change(
+                        caller,
+                        "SetUser",
+                        name,
+                        AuditDetails.of(grants, user.getRolesList()),
+                        editor -> editor.setUser(name, password, grants, user.getRolesList()))
+                .thenApply(unreached -> {
+                    SetUserResponse.Builder response = SetUserResponse.newBuilder();
+                    List<Sentence> warnings = operations.warnings().ofAccount(name, unreached);
+                    if (replacesPassword) {
+                        response.setNotice(LoginRevoker.afterPasswordChange(name));
+                        warnings = operations.warnings().ofPassword(name, warnings);
+                    }
+                    return response.addAllWarnings(CredentialWarnings.encode(warnings))
+                            .build();
+                });
+    }
+
+    private static CompletableFuture<RevokeLoginsResponse> revoke(
             AccessOperations operations, RecentUsers recent, RevokeLoginsRequest whose, Caller caller) {
         RevokeLoginsResponse.Builder response = RevokeLoginsResponse.newBuilder();
         if (whose.hasProvider()) {
-            return operations.revokeProvider(caller, whose.getProvider()).thenApply(done -> response);
+            return operations
+                    .revokeProvider(caller, whose.getProvider())
+                    .thenApply(unreached -> response.addAllWarnings(CredentialWarnings.encode(unreached))
+                            .build());
         }
+        String user = whose.getUser();
         return operations
-                .revokeUser(caller, whose.getUser())
-                .thenAccept(response::setAbsent)
-                .thenCompose(done -> recent.isUnknown(whose.getUser()))
-                .thenApply(isUnknown -> isUnknown
-                        ? response.addAllWarnings(
-                                CredentialWarnings.encode(List.of(ErrorText.USER_NOT_SEEN.of(whose.getUser()))))
-                        : response);
+                .revokeUser(caller, user)
+                .thenCompose(unreached -> recent.isUnknown(user).thenApply(isUnknown -> {
+                    if (isUnknown) {
+                        response.addAllWarnings(CredentialWarnings.encode(List.of(ErrorText.USER_NOT_SEEN.of(user))));
+                    }
+                    return response.setAbsent(operations.isAbsent(user))
+                            .addAllWarnings(CredentialWarnings.encode(unreached))
+                            .build();
+                }));
     }
 
     private static ListUserRolesResponse roles(Accounts accounts) {

@@ -2,31 +2,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.access;
 
+import io.roster.server.admin.api.Sentences;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.authentication.AccountEditor;
 import io.roster.server.security.authentication.Accounts;
+import io.roster.server.security.authentication.ApiToken;
+import io.roster.server.security.authentication.MemberFiles;
 import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations about users and tokens. Each method authorizes its caller first; a refusal is thrown as a
- * {@link RegistryException}. Thread: any; no method blocks.
+ * {@link RegistryException}. A change completes when it is in force on all connected members, with the warnings of
+ * {@link AccountConfirmation}. Thread: any; no method blocks.
  */
 public final class AccessOperations {
 
     private final AccessControl access;
     private final CredentialWarnings warnings;
+    private final AccountConfirmation confirmation;
+
+    /** Null on a standalone server. */
+    private final @Nullable MemberFiles memberFiles;
 
     public AccessOperations(AccessControl access, Members members) {
         this.access = access;
-        this.warnings = new CredentialWarnings(access, members);
+        this.warnings = new CredentialWarnings(access);
+        this.confirmation = new AccountConfirmation(members);
+        this.memberFiles = members.equals(Members.NONE) ? null : new UsersFileQuestion(access, members);
     }
 
     public CredentialWarnings warnings() {
@@ -45,38 +61,54 @@ public final class AccessOperations {
         return access.isOn() ? access.editor().accounts() : Accounts.NONE;
     }
 
+    /** Whether a durable account has this name. */
+    boolean isDurable(String name) {
+        return access.isOn() && access.editor().accounts().find(name) != null;
+    }
+
     /**
      * Changes users, tokens or roles. The streams of a removed user or token end.
      *
      * @param action the name of the call, for the audit log
      * @param name the user, token or role
      */
-    public <T> CompletableFuture<T> change(
-            Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<T>> change) {
+    public CompletableFuture<List<Sentence>> change(
+            Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<Void>> change) {
         return change(caller, action, name, List.of(), change);
     }
 
     /** The same with details for the audit log, such as the grants. */
-    public <T> CompletableFuture<T> change(
+    public CompletableFuture<List<Sentence>> change(
             Caller caller,
             String action,
             String name,
             List<String> details,
-            Function<AccountEditor, CompletableFuture<T>> change) {
-        access.authorizeAll(caller, Role.OPERATE, action);
-        return change.apply(access.editor())
-                .whenComplete((done, failure) ->
-                        access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
+            Function<AccountEditor, CompletableFuture<Void>> change) {
+        return store(caller, action, name, details, change).thenCompose(stored -> confirmation.await());
     }
 
-    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. Completes with whether it is absent. */
-    public CompletableFuture<Boolean> revokeUser(Caller caller, String user) {
-        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user))
-                .thenApply(done -> access.revoker().isAbsent(user));
+    /** Creates a token. If a member does not apply it, it is removed again, because its secret is never shown. */
+    CompletableFuture<ApiToken> createToken(Caller caller, String name, List<Grant> grants) {
+        List<String> details = AuditDetails.of(grants, List.of());
+        return store(caller, "CreateToken", name, details, editor -> editor.createToken(name, grants))
+                .thenCompose(token -> confirmation
+                        .await()
+                        .thenApply(unreached -> token)
+                        .exceptionallyCompose(behind -> takeBack(caller, name, Futures.cause(behind))));
+    }
+
+    /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. */
+    CompletableFuture<List<Sentence>> revokeUser(Caller caller, String user) {
+        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user));
+    }
+
+    /** See {@link io.roster.server.security.authentication.LoginRevoker#isAbsent}. */
+    boolean isAbsent(String user) {
+        return access.revoker().isAbsent(user);
     }
 
     /** Revokes the logins of all users of an identity provider. */
-    public CompletableFuture<Void> revokeProvider(Caller caller, String provider) {
+    CompletableFuture<List<Sentence>> revokeProvider(Caller caller, String provider) {
         return change(
                 caller,
                 "RevokeLogins",
@@ -85,7 +117,41 @@ public final class AccessOperations {
     }
 
     /** Gives the caller another password; this needs no permission. */
-    public CompletableFuture<Void> setOwnPassword(Caller caller, String action, String password) {
-        return access.editor().setOwnPassword(caller, action, password);
+    public CompletableFuture<List<Sentence>> setOwnPassword(Caller caller, String action, String password) {
+        return confirmPassword(caller.authenticatedName(), editor().setOwnPassword(caller, action, password));
+    }
+
+    /** The same for a user who is not logged in; see {@link AccountEditor#changePassword}. */
+    public CompletableFuture<List<Sentence>> changePassword(
+            String user, String oldPassword, String newPassword, String host) {
+        return confirmPassword(user, editor().changePassword(user, oldPassword, newPassword, host));
+    }
+
+    private <T> CompletableFuture<T> store(
+            Caller caller,
+            String action,
+            String name,
+            List<String> details,
+            Function<AccountEditor, CompletableFuture<T>> change) {
+        access.authorizeAll(caller, Role.OPERATE, action);
+        return change.apply(editor())
+                .whenComplete((done, failure) ->
+                        access.audit().operated(caller, action, name, details, AuditLog.outcome(failure)));
+    }
+
+    private AccountEditor editor() {
+        return memberFiles == null ? access.editor() : access.editor().inCluster(memberFiles);
+    }
+
+    private CompletableFuture<ApiToken> takeBack(Caller caller, String token, Throwable reason) {
+        return store(caller, "DeleteToken", token, List.of(), editor -> editor.deleteDurableToken(token))
+                .thenApply(removed -> {
+                    throw RegistryException.unavailable(ErrorText.TOKEN_TAKEN_BACK.of(token, Sentences.of(reason)));
+                });
+    }
+
+    private CompletableFuture<List<Sentence>> confirmPassword(String user, CompletableFuture<Void> change) {
+        return change.thenCompose(stored -> confirmation.await())
+                .thenApply(unreached -> warnings.ofPassword(user, unreached));
     }
 }

@@ -3,7 +3,7 @@
 package io.roster.server.admin.console;
 
 import com.google.common.base.CharMatcher;
-import io.roster.server.admin.access.CredentialWarnings;
+import io.roster.server.admin.access.AccountConfirmation;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.ServerInfo;
@@ -11,6 +11,7 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
+import io.roster.server.outcome.Futures;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.security.authentication.Logout;
@@ -29,6 +30,7 @@ import io.roster.server.transport.http.SessionCookie;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The web console on the main port, below {@code /ui/}. Thread: any. */
@@ -231,16 +233,20 @@ public final class Console implements Feature {
             exchange.json(200, List.of());
             return;
         }
-        exchange.answerWhenDone(access.revoker().logOut(logout), failure -> {
-            List<Sentence> warnings = failure == null
-                    ? new CredentialWarnings(access, members).ofDurableChange()
-                    : List.of(ErrorText.LOGOUT_NOT_STORED.of(Sentences.of(failure), Shell.argument(logout.user())));
-            exchange.json(
-                    200,
-                    warnings.stream()
-                            .map(each -> Map.of("text", each.text(), "codedText", HttpError.coded(each)))
-                            .toList());
-        });
+        CompletableFuture<List<Sentence>> ended = access.revoker()
+                .logOut(logout)
+                .thenCompose(stored -> new AccountConfirmation(members)
+                        .await()
+                        .exceptionally(behind -> List.of(Sentences.of(Futures.cause(behind)))))
+                .exceptionally(failure -> List.of(ErrorText.LOGOUT_NOT_STORED.of(
+                        Sentences.of(Futures.cause(failure)), Shell.argument(logout.user()))));
+        exchange.answerWhen(
+                ended,
+                warnings -> exchange.json(
+                        200,
+                        warnings.stream()
+                                .map(each -> Map.of("text", each.text(), "codedText", HttpError.coded(each)))
+                                .toList()));
     }
 
     @Override

@@ -46,6 +46,14 @@ public interface OtherServers {
         return CompletableFuture.completedFuture(Answers.none());
     }
 
+    /**
+     * Waits until the connected members have applied as much of the Raft log as this server. A member answers false if
+     * it has not within a few seconds. Never fails.
+     */
+    default CompletableFuture<Answers<Boolean>> awaitApplied() {
+        return CompletableFuture.completedFuture(Answers.none());
+    }
+
     /** What clients report about themselves; see {@link io.roster.server.config.ListeningClients#reports}. */
     default CompletableFuture<Answers<Map<String, String>>> reports(String address, @Nullable ConfigKey key) {
         return CompletableFuture.completedFuture(Answers.none());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.rpc;
 
+import io.grpc.Status;
 import io.roster.proto.cluster.v1.ClientReportsRequest;
 import io.roster.proto.cluster.v1.ClientReportsResult;
 import io.roster.proto.cluster.v1.ClusterGrpc;
@@ -55,6 +56,23 @@ public final class ConfigClients {
         return ask(ListeningClientsRequest.newBuilder()
                 .setLogIndex(log.committed())
                 .build());
+    }
+
+    /** See {@link io.roster.server.cluster.member.OtherServers#awaitApplied}. */
+    CompletableFuture<Answers<Boolean>> awaitApplied() {
+        ListeningClientsRequest request = ListeningClientsRequest.newBuilder()
+                .setLogIndex(log.committed())
+                .build();
+        return calls.askAll(
+                membership.view(),
+                transport -> transport
+                        .call(ClusterGrpc.getGetListeningClientsMethod(), request, TIMEOUT_MS + CALL_MS)
+                        .thenApply(result -> true)
+                        // The member itself says so if it is behind. Any other failure is one of the connection.
+                        .exceptionallyCompose(
+                                failure -> Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure)));
     }
 
     private CompletableFuture<Answers<List<ListeningClient>>> ask(ListeningClientsRequest request) {

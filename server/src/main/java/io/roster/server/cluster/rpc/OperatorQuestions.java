@@ -86,6 +86,11 @@ public final class OperatorQuestions implements OtherServers {
     }
 
     @Override
+    public CompletableFuture<Answers<Boolean>> awaitApplied() {
+        return configClients.awaitApplied();
+    }
+
+    @Override
     public CompletableFuture<Answers<Map<String, String>>> reports(String address, @Nullable ConfigKey key) {
         return configClients.reportsOfOthers(address, key);
     }

@@ -7,6 +7,7 @@ import io.roster.proto.v1.ChangePasswordResponse;
 import io.roster.proto.v1.LoginResponse;
 import io.roster.proto.v1.PollDeviceLoginResponse;
 import io.roster.proto.v1.StartDeviceLoginResponse;
+import io.roster.server.admin.access.AccessOperations;
 import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.security.AccessControl;
@@ -25,7 +26,7 @@ final class AuthCalls {
 
     private AuthCalls() {}
 
-    static void addTo(UnaryMethods methods, AccessControl access, CredentialWarnings warnings) {
+    static void addTo(UnaryMethods methods, AccessControl access, AccessOperations accounts) {
         methods.later(AuthGrpc.getLoginMethod(), (request, caller) -> {
             LoginService logins = access.logins();
             if (logins == null) {
@@ -43,15 +44,14 @@ final class AuthCalls {
         });
         methods.later(
                 AuthGrpc.getChangePasswordMethod(),
-                (request, caller) -> access.editor()
-                        .changePassword(
+                (request, caller) -> accounts.changePassword(
                                 request.getUser(),
                                 request.getOldPassword(),
                                 request.getNewPassword(),
                                 Text.host(caller.from()))
-                        .thenApply(done -> ChangePasswordResponse.newBuilder()
+                        .thenApply(warnings -> ChangePasswordResponse.newBuilder()
                                 .setNotice(LoginRevoker.afterPasswordChange(request.getUser()))
-                                .addAllWarnings(CredentialWarnings.encode(warnings.ofOwnPassword(request.getUser())))
+                                .addAllWarnings(CredentialWarnings.encode(warnings))
                                 .build()));
         methods.later(
                 AuthGrpc.getStartDeviceLoginMethod(),

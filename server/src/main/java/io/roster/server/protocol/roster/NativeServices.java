@@ -7,7 +7,7 @@ import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.GoAway;
 import io.roster.proto.v1.RegistryGrpc;
-import io.roster.server.admin.access.CredentialWarnings;
+import io.roster.server.admin.access.AccessOperations;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
@@ -56,6 +56,7 @@ public final class NativeServices implements Protocol {
     private final OpenStreams streams;
     private final ServerAddresses addresses;
     private final AccessControl access;
+    private final AccessOperations accounts;
     private final PrincipalUsages usages;
     private final Members members;
 
@@ -74,6 +75,7 @@ public final class NativeServices implements Protocol {
             OpenStreams streams,
             ServerAddresses addresses,
             AccessControl access,
+            AccessOperations accounts,
             PrincipalUsages usages,
             Members members) {
         this.registryCalls = registryCalls;
@@ -83,6 +85,7 @@ public final class NativeServices implements Protocol {
         this.streams = streams;
         this.addresses = addresses;
         this.access = access;
+        this.accounts = accounts;
         this.usages = usages;
         this.members = members;
         access.onChange(streams::reauthorize);
@@ -99,7 +102,7 @@ public final class NativeServices implements Protocol {
         configWatches.addTo(config.service());
 
         UnaryMethods auth = methodsOf(AuthGrpc.getServiceDescriptor());
-        AuthCalls.addTo(auth, access, new CredentialWarnings(access, members));
+        AuthCalls.addTo(auth, access, accounts);
 
         return List.of(
                 new ProtectedService(registry.service().build(), Permission.READ_ANY)

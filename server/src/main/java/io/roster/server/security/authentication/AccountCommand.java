@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.authentication;
 
+import java.util.List;
+
 /** A request to change the durable {@link Accounts}, as a value. */
 public sealed interface AccountCommand {
 
@@ -27,6 +29,18 @@ public sealed interface AccountCommand {
 
     /** Makes all logins until now invalid. The user or provider may be in the users file, so it is not looked up. */
     record RevokeLogins(Revocation revocation) implements AccountCommand {}
+
+    /**
+     * Revokes a token of the users file. It also removes a durable token of that name, which the file has hidden and
+     * which would otherwise become valid.
+     *
+     * @param digests those that the members' files have under this name; see {@link RevokedTokens}
+     */
+    record RevokeToken(String name, List<String> digests) implements AccountCommand {
+        public RevokeToken {
+            digests = List.copyOf(digests);
+        }
+    }
 
     /** Makes the tokens of one login invalid. */
     record LogOut(Logout logout) implements AccountCommand {}

@@ -20,29 +20,50 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes users, tokens and roles. New ones become durable data, which all servers of a cluster have; those in the users
- * file stay there. Each method returns a future that fails with a {@link RegistryException}. Thread: any; does not block.
+ * file stay there, and in a cluster {@link ClusterFileAccounts} decides about them. Each method returns a future that
+ * fails with a {@link RegistryException}. Thread: any; does not block.
  */
 public final class AccountEditor {
 
     /** How often a change is tried again because somebody else has changed the same account. */
     private static final int ATTEMPTS = 5;
 
-    private static final int MAX_GRANTS = 100;
-    private static final int MAX_ROLES = 10_000;
-    private static final int MAX_NAME_LENGTH = 512;
-
     private final UsersEditor file;
     private final LoginService logins;
     private final KnownUsers users;
 
+    /** Null on a standalone server. */
+    private final @Nullable ClusterFileAccounts cluster;
+
     /**
+     * The editor of a standalone server.
+     *
      * @param file changes the users file
      * @param logins checks and hashes passwords
      */
     public AccountEditor(UsersEditor file, LoginService logins, KnownUsers users) {
+        this(file, logins, users, null);
+    }
+
+    private AccountEditor(
+            UsersEditor file, LoginService logins, KnownUsers users, @Nullable ClusterFileAccounts cluster) {
         this.file = file;
         this.logins = logins;
         this.users = users;
+        this.cluster = cluster;
+    }
+
+    /** The editor of a member of a cluster, which never writes the users file. */
+    public AccountEditor inCluster(MemberFiles files) {
+        return new AccountEditor(file, logins, users, new ClusterFileAccounts(files, users.store()));
+    }
+
+    /** What this server's users file has under a name, or null. */
+    public @Nullable FileEntry findInFile(String name) {
+        UserDirectory content = users.ofFile();
+        return content.find(name) == null
+                ? null
+                : new FileEntry(file.path().toAbsolutePath().toString(), content.tokenDigest(name));
     }
 
     /** The durable accounts and roles. */
@@ -85,7 +106,7 @@ public final class AccountEditor {
         boolean isDurable = durable != null && durable.secret().equals(user.hash());
         return logins.newPasswords()
                 .hashOwn(name, password)
-                .thenCompose(hash -> isDurable
+                .thenCompose(hash -> isDurable || cluster != null
                         ? editUser(name, present -> {
                             if (!present.secret().equals(user.hash())) {
                                 throw UsersEditor.changedMeanwhile(name);
@@ -120,7 +141,7 @@ public final class AccountEditor {
         CompletableFuture<@Nullable String> hash = password == null
                 ? CompletableFuture.completedFuture(null)
                 : hash(password).thenApply(done -> done);
-        return hash.thenCompose(secret -> retried(() -> {
+        return hash.thenCompose(secret -> changeDurable(name, () -> {
             Account present = find(name);
             if (present == null) {
                 checkNew(name);
@@ -135,19 +156,20 @@ public final class AccountEditor {
                     name,
                     PrincipalView.Kind.USER,
                     secret == null ? kept : secret,
-                    checked(grants),
-                    checkedRoles(roles),
+                    AccountChecker.checked(grants),
+                    AccountChecker.checkedRoles(roles),
                     present == null ? 0 : present.revision()));
         }));
     }
 
     /** Creates a user; ABORTED if the name is in use. */
     public CompletableFuture<Void> createUser(String name, String password) {
-        return hash(password).thenCompose(hash -> {
-            checkNew(name);
-            return execute(new AccountCommand.PutAccount(
-                    new Account(name, PrincipalView.Kind.USER, hash, List.of(), List.of(), 0)));
-        });
+        return hash(password)
+                .thenCompose(hash -> checkFiles(name).thenCompose(absent -> {
+                    checkNew(name);
+                    return execute(new AccountCommand.PutAccount(
+                            new Account(name, PrincipalView.Kind.USER, hash, List.of(), List.of(), 0)));
+                }));
     }
 
     /** Creates or replaces a user of the durable data with the hash and the roles that it has in another registry. */
@@ -172,13 +194,18 @@ public final class AccountEditor {
 
     /** Changes a user of the durable data; NOT_FOUND if there is none with this name. */
     public CompletableFuture<Void> editUser(String name, Function<Account, Account> change) {
-        return retried(() -> new AccountCommand.PutAccount(change.apply(existing(name, PrincipalView.Kind.USER))));
+        return changeDurable(name, () -> new AccountCommand.PutAccount(change.apply(existingUser(name))));
+    }
+
+    /** Fails as {@link #editUser} would because of the name, and changes nothing. */
+    public CompletableFuture<Void> checkUser(String name) {
+        return checkFiles(name).thenRun(() -> existingUser(name));
     }
 
     /** Removes a user and revokes its logins; NOT_FOUND if there is none with this name in the durable data. */
     public CompletableFuture<Void> deleteUser(String name) {
-        return retried(() -> {
-                    existing(name, PrincipalView.Kind.USER);
+        return changeDurable(name, () -> {
+                    existingUser(name);
                     return new AccountCommand.RemoveAccount(name);
                 })
                 .thenCompose(done -> users.onDeleted(name));
@@ -187,24 +214,43 @@ public final class AccountEditor {
     /** Adds a token and returns it. Fails with INVALID_ARGUMENT if the name or a grant cannot be used. */
     public CompletableFuture<ApiToken> createToken(String name, List<Grant> grants) {
         if (users.store() == AccountStore.NONE) {
-            return file.createToken(name, grants);
+            return cluster == null
+                    ? file.createToken(name, grants)
+                    : CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.TOKEN_ONLY_IN_FILES.of(
+                            file.path().toAbsolutePath().toString())));
         }
         ApiToken token = ApiToken.random();
-        return retried(() -> {
+        return changeDurable(name, () -> {
                     checkNew(name);
-                    return new AccountCommand.PutAccount(
-                            new Account(name, PrincipalView.Kind.TOKEN, token.sha256(), checked(grants), List.of(), 0));
+                    return new AccountCommand.PutAccount(new Account(
+                            name,
+                            PrincipalView.Kind.TOKEN,
+                            token.sha256(),
+                            AccountChecker.checked(grants),
+                            List.of(),
+                            0));
                 })
                 .thenApply(done -> token);
     }
 
     /** Removes a token. Fails with NOT_FOUND if there is none with this name. */
     public CompletableFuture<Void> deleteToken(String name) {
-        if (find(name) == null) {
-            return file.deleteToken(name);
+        if (cluster != null) {
+            return cluster.revokeToken(name)
+                    .thenCompose(isRevoked ->
+                            isRevoked ? CompletableFuture.completedFuture(null) : deleteDurableToken(name));
         }
+        return find(name) == null ? file.deleteToken(name) : deleteDurableToken(name);
+    }
+
+    /** Removes a token of the durable data, whatever the users file has. */
+    public CompletableFuture<Void> deleteDurableToken(String name) {
         return retried(() -> {
-            existing(name, PrincipalView.Kind.TOKEN);
+            checkLocal(name);
+            Account token = find(name);
+            if (token == null || token.kind() != PrincipalView.Kind.TOKEN) {
+                throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(ErrorText.TOKEN.of(Text.shown(name))));
+            }
             return new AccountCommand.RemoveAccount(name);
         });
     }
@@ -212,10 +258,10 @@ public final class AccountEditor {
     /** Creates a role or changes its grants. */
     public CompletableFuture<Void> editRole(String name, Function<List<Grant>, List<Grant>> change) {
         return retried(() -> {
-            checkName(name);
+            AccountChecker.checkName(name);
             UserRole present = accounts().role(name);
             UserRole role = present == null ? new UserRole(name, List.of(), 0) : present;
-            return new AccountCommand.PutRole(role.withGrants(checked(change.apply(role.grants()))));
+            return new AccountCommand.PutRole(role.withGrants(AccountChecker.checked(change.apply(role.grants()))));
         });
     }
 
@@ -224,7 +270,7 @@ public final class AccountEditor {
         if (name.equals(UserRole.ADMIN.name())) {
             return CompletableFuture.failedFuture(RegistryException.precondition(ErrorText.ROLE_FIXED.of(name)));
         }
-        return name.length() > MAX_NAME_LENGTH
+        return name.length() > AccountChecker.MAX_NAME_LENGTH
                 ? CompletableFuture.failedFuture(
                         RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.ROLE.of(Text.shown(name)))))
                 : execute(new AccountCommand.RemoveRole(name));
@@ -236,7 +282,7 @@ public final class AccountEditor {
     }
 
     /** Throws FAILED_PRECONDITION for a user of an issuer or of the LDAP directory. */
-    public void checkLocal(String name) {
+    private void checkLocal(String name) {
         int end = name.indexOf('#');
         if (end >= 0 && users.directory().hasProvider(name.substring(0, end))) {
             throw RegistryException.precondition(Text.shown(name)
@@ -249,60 +295,38 @@ public final class AccountEditor {
         return accounts().find(name);
     }
 
-    private Account existing(String name, PrincipalView.Kind kind) {
+    private Account existingUser(String name) {
         checkLocal(name);
         Account account = find(name);
-        if (account != null && account.kind() == kind) {
+        if (account != null && account.kind() == PrincipalView.Kind.USER) {
             return account;
         }
         boolean isInFile = account == null && users.directory().find(name) != null;
         if (isInFile) {
             throw RegistryException.precondition(ErrorText.IN_USERS_FILE.of(name));
         }
-        throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(
-                (kind == PrincipalView.Kind.USER ? CommonText.USER : ErrorText.TOKEN).of(name)));
+        throw RegistryException.notFound(ErrorText.DOES_NOT_EXIST.of(CommonText.USER.of(name)));
     }
 
     private void checkNew(String name) {
-        checkName(name);
+        AccountChecker.checkName(name);
         if (users.directory().find(name) != null) {
             throw RegistryException.precondition(
                     find(name) == null ? ErrorText.IN_USERS_FILE_ALREADY.of(name) : ErrorText.EXISTS_ALREADY.of(name));
         }
     }
 
-    private static List<Grant> checked(List<Grant> grants) {
-        if (grants.size() > MAX_GRANTS) {
-            throw RegistryException.invalid("grants", grants.size(), ErrorText.AT_MOST.of(MAX_GRANTS));
-        }
-        for (Grant grant : grants) {
-            if (grant.namespace().isEmpty() || grant.namespace().length() > MAX_NAME_LENGTH) {
-                throw RegistryException.invalid("grants.namespace", grant.namespace(), ErrorText.NAMESPACE_OR_ALL.of());
-            }
-            if (grant.prefix().length() > MAX_NAME_LENGTH) {
-                throw RegistryException.invalid(
-                        "grants.service_prefix", grant.prefix(), ErrorText.AT_MOST_CHARACTERS.of(MAX_NAME_LENGTH));
-            }
-        }
-        return grants;
-    }
-
-    /** Checks only the size; whether the roles exist is decided when the command is applied. */
-    private static List<String> checkedRoles(List<String> roles) {
-        if (roles.size() > MAX_ROLES || roles.stream().anyMatch(role -> role.length() > MAX_NAME_LENGTH)) {
-            throw RegistryException.invalid("roles", "too large", "at most " + MAX_ROLES + " role names");
-        }
-        return roles;
-    }
-
-    private static void checkName(String name) {
-        if (!Principal.isName(name)) {
-            throw RegistryException.invalid("name", name, ErrorText.ACCOUNT_CHARACTERS.of());
-        }
-    }
-
     private CompletableFuture<String> hash(String password) {
         return logins.newPasswords().hashAssigned(password);
+    }
+
+    /** Changes a durable account. In a cluster, no member's users file may hide it. */
+    private CompletableFuture<Void> changeDurable(String name, Supplier<AccountCommand> command) {
+        return checkFiles(name).thenCompose(absent -> retried(command));
+    }
+
+    private CompletableFuture<Void> checkFiles(String name) {
+        return cluster == null ? CompletableFuture.completedFuture(null) : cluster.checkAbsent(name);
     }
 
     /** Executes a command that depends on the present accounts, again if they have changed in between. */

@@ -5,6 +5,7 @@ package io.roster.server.security.authentication;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Principal;
+import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Template;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** The users, tokens, roles, revocations and logouts in the durable data. Immutable: each change creates another object. */
 public final class Accounts {
 
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), Revocations.NONE, Logouts.NONE);
+    public static final Accounts NONE =
+            new Accounts(new TreeMap<>(), new TreeMap<>(), Revocations.NONE, Logouts.NONE, RevokedTokens.NONE);
 
     /** Each change copies the map, and each takes memory on every server. */
     private static final int MAX_ACCOUNTS = 10_000;
@@ -29,12 +31,15 @@ public final class Accounts {
     private final SortedMap<String, UserRole> roles;
     private final Revocations revocations;
     private final Logouts logouts;
+    private final RevokedTokens revokedTokens;
 
     private Accounts(
             SortedMap<String, Account> accounts,
             SortedMap<String, UserRole> roles,
             Revocations revocations,
-            Logouts logouts) {
+            Logouts logouts,
+            RevokedTokens revokedTokens) {
+        this.revokedTokens = revokedTokens;
         this.logouts = logouts;
         this.revocations = revocations;
         this.accounts = accounts;
@@ -57,6 +62,10 @@ public final class Accounts {
 
     public Revocations revocations() {
         return revocations;
+    }
+
+    public RevokedTokens revokedTokens() {
+        return revokedTokens;
     }
 
     /** The account with this name, or null. */
@@ -106,15 +115,22 @@ public final class Accounts {
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
             return with(role.withRevision(revision));
         } else if (command instanceof AccountCommand.RevokeLogins revoke) {
-            return new Accounts(accounts, roles, revocations.after(revoke.revocation()), logouts);
+            return new Accounts(accounts, roles, revocations.after(revoke.revocation()), logouts, revokedTokens);
         } else if (command instanceof AccountCommand.LogOut end) {
-            return new Accounts(accounts, roles, revocations, logouts.after(end.logout()));
+            return new Accounts(accounts, roles, revocations, logouts.after(end.logout()), revokedTokens);
+        } else if (command instanceof AccountCommand.RevokeToken revoke) {
+            TreeMap<String, Account> next = new TreeMap<>(accounts);
+            Account hidden = next.get(revoke.name());
+            if (hidden != null && hidden.kind() == PrincipalView.Kind.TOKEN) {
+                next.remove(revoke.name());
+            }
+            return new Accounts(next, roles, revocations, logouts, revokedTokens.after(revoke.digests()));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             TreeMap<String, Account> next = new TreeMap<>(accounts);
             if (next.remove(remove.name()) == null) {
                 throw notFound(ErrorText.ACCOUNT, remove.name());
             }
-            return new Accounts(next, roles, revocations, logouts);
+            return new Accounts(next, roles, revocations, logouts, revokedTokens);
         }
         return withoutRole(((AccountCommand.RemoveRole) command).name(), revision);
     }
@@ -159,30 +175,35 @@ public final class Accounts {
             left.remove(name);
             return account.withRoles(left).withRevision(revision);
         });
-        return new Accounts(next, nextRoles, revocations, logouts);
+        return new Accounts(next, nextRoles, revocations, logouts, revokedTokens);
     }
 
     /** The accounts with another one, without checks: it was read from a backup or snapshot. */
     public Accounts with(Account account) {
         TreeMap<String, Account> next = new TreeMap<>(accounts);
         next.put(account.name(), account);
-        return new Accounts(next, roles, revocations, logouts);
+        return new Accounts(next, roles, revocations, logouts, revokedTokens);
     }
 
     /** The accounts with another revocation, without checks: it was read from a backup or snapshot. */
     public Accounts with(Revocation revocation) {
-        return new Accounts(accounts, roles, revocations.with(revocation), logouts);
+        return new Accounts(accounts, roles, revocations.with(revocation), logouts, revokedTokens);
     }
 
     /** The accounts with another logout, without checks: it was read from a backup or snapshot. */
     public Accounts with(Logout logout) {
-        return new Accounts(accounts, roles, revocations, logouts.with(logout));
+        return new Accounts(accounts, roles, revocations, logouts.with(logout), revokedTokens);
+    }
+
+    /** The accounts with more revoked tokens, without checks: they were read from a backup or snapshot. */
+    public Accounts withRevokedTokens(Collection<String> digests) {
+        return new Accounts(accounts, roles, revocations, logouts, revokedTokens.with(digests));
     }
 
     /** The accounts with another role, without checks: it was read from a backup or snapshot. */
     public Accounts with(UserRole role) {
         TreeMap<String, UserRole> next = new TreeMap<>(roles);
         next.put(role.name(), role);
-        return new Accounts(accounts, next, revocations, logouts);
+        return new Accounts(accounts, next, revocations, logouts, revokedTokens);
     }
 }

@@ -20,8 +20,8 @@ public final class KnownUsers {
     private final RemovedUsers removed =
             new RemovedUsers(new LoginRevoker(this::directory, this::store, Issuers.NONE)::revoke);
 
-    /** What the users file contains. Guarded by this object's lock. */
-    private UserDirectory ofFile = new UserDirectory();
+    /** What the users file contains. Written with this object's lock. */
+    private volatile UserDirectory ofFile = new UserDirectory();
 
     /** The users file and the durable accounts. Written with this object's lock. */
     private volatile UserDirectory directory = new UserDirectory();
@@ -36,6 +36,11 @@ public final class KnownUsers {
 
     public UserDirectory directory() {
         return directory;
+    }
+
+    /** What the users file contains, including its revoked tokens. */
+    UserDirectory ofFile() {
+        return ofFile;
     }
 
     public AccountStore store() {

@@ -10,11 +10,9 @@ import io.roster.server.security.principal.PrincipalView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,7 @@ public final class UserDirectory {
     private final List<String> hashes = new ArrayList<>();
     private final Map<String, Principal> tokens = new HashMap<>();
 
-    private final Set<String> tokenNames = new HashSet<>();
+    private final Map<String, String> tokenDigestsByName = new HashMap<>();
     private final Map<X500Principal, Principal> subjects = new HashMap<>();
 
     private final Map<String, IdentityProvider> providers = new HashMap<>();
@@ -50,7 +48,8 @@ public final class UserDirectory {
     private Map<String, Integer> unsavedRemovals = Map.of();
 
     /**
-     * This directory and the durable accounts. If both have a name, the durable account has no effect.
+     * This directory and the durable accounts. If both have a name, the durable account has no effect. A revoked token
+     * of this directory counts as absent.
      *
      * @param removals see {@link RemovedUsers#notIn}
      */
@@ -64,8 +63,13 @@ public final class UserDirectory {
         all.principals.putAll(principals);
         all.users.putAll(users);
         all.hashes.addAll(hashes);
-        all.tokens.putAll(tokens);
-        all.tokenNames.addAll(tokenNames);
+        tokens.forEach((sha256, principal) -> {
+            if (durable.revokedTokens().has(sha256)) {
+                all.principals.remove(principal.name());
+            } else {
+                all.addToken(sha256, principal);
+            }
+        });
         all.subjects.putAll(subjects);
         all.issuers.addAll(issuers);
         providers.values().forEach(all::addProvider);
@@ -82,7 +86,7 @@ public final class UserDirectory {
             all.accounts.put(account.name(), account);
             if (account.kind() == PrincipalView.Kind.USER) {
                 all.addUser(new User(principal, account.secret()));
-            } else {
+            } else if (!durable.revokedTokens().has(account.secret())) {
                 all.addToken(account.secret(), principal);
             }
         }
@@ -178,7 +182,7 @@ public final class UserDirectory {
      * @return false if another token has the digest
      */
     boolean addToken(String sha256, Principal principal) {
-        tokenNames.add(principal.name());
+        tokenDigestsByName.put(principal.name(), sha256);
         return tokens.putIfAbsent(sha256, principal) == null;
     }
 
@@ -276,6 +280,11 @@ public final class UserDirectory {
         return tokens.get(sha256);
     }
 
+    /** The digest of the token with this name; empty if there is none. */
+    String tokenDigest(String name) {
+        return tokenDigestsByName.getOrDefault(name, "");
+    }
+
     @Nullable
     Principal bySubject(X500Principal subject) {
         return subjects.get(subject);
@@ -307,7 +316,9 @@ public final class UserDirectory {
         if (users.containsKey(principal.name())) {
             return PrincipalView.Kind.USER;
         }
-        return tokenNames.contains(principal.name()) ? PrincipalView.Kind.TOKEN : PrincipalView.Kind.CERTIFICATE;
+        return tokenDigestsByName.containsKey(principal.name())
+                ? PrincipalView.Kind.TOKEN
+                : PrincipalView.Kind.CERTIFICATE;
     }
 
     int size() {

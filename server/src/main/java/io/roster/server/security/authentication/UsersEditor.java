@@ -31,9 +31,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Changes the users file: passwords and tokens. Each change replaces the whole file at once, and only if the server can read the
- * new one. The file must belong to this server alone; one that is mounted, as in Kubernetes, is not changed. The changes run
- * on a lane, one at a time. Thread: any.
+ * Changes the users file of a standalone server: passwords and tokens. Each change replaces the whole file at once, and
+ * only if the server can read the new one. The file must belong to this server alone; one that is mounted, as in
+ * Kubernetes, is not changed. The changes run on a lane, one at a time. Thread: any.
  */
 public final class UsersEditor implements AutoCloseable {
 
@@ -62,6 +62,10 @@ public final class UsersEditor implements AutoCloseable {
         this.file = file;
         this.read = read;
         this.lane = workers.open(CHANGES);
+    }
+
+    Path path() {
+        return file;
     }
 
     /** Puts the present content of the file in force. Waits for the disk. */

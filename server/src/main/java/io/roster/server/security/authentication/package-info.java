@@ -14,6 +14,9 @@
  * 0.4 could not derive one. HTTP has no stream, so a route accepts an outdated login only for a request that continues
  * something: a heartbeat of a listed instance, or one of the {@code PolledSubscriptions}.
  *
+ * <p>Each member of a cluster has its own users file, so no command edits it there. {@code ClusterFileAccounts} asks
+ * the members what their files have under a name, and either stores {@code RevokedTokens} or rejects the change.
+ *
  * <p>{@code Issuers} verifies applications' JWTs with cached keys, and {@code SingleSignOn} exchanges a provider's
  * login for a token of Roster. A login in progress is only a signed cookie or the provider's device code, so any member
  * can finish it. A foreign {@code Principal} carries the ids of its matched rules, which {@code UserDirectory} resolves

@@ -6,10 +6,12 @@ import io.roster.proto.storage.v1.StoredAccount;
 import io.roster.proto.storage.v1.StoredGrant;
 import io.roster.proto.storage.v1.StoredLogout;
 import io.roster.proto.storage.v1.StoredRevocation;
+import io.roster.proto.storage.v1.StoredRevokedTokens;
 import io.roster.proto.storage.v1.StoredRole;
 import io.roster.server.security.authentication.Account;
 import io.roster.server.security.authentication.Logout;
 import io.roster.server.security.authentication.Revocation;
+import io.roster.server.security.authentication.RevokedTokens;
 import io.roster.server.security.authentication.UserRole;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
@@ -77,6 +79,10 @@ public final class AccountMapper {
 
     public static Logout logout(StoredLogout stored) {
         return new Logout(stored.getLogin(), stored.getUser(), stored.getAtMs(), stored.getUntilMs());
+    }
+
+    public static StoredRevokedTokens stored(RevokedTokens revoked) {
+        return StoredRevokedTokens.newBuilder().addAllSha256(revoked.all()).build();
     }
 
     private static List<StoredGrant> stored(List<Grant> grants) {

@@ -15,6 +15,7 @@ import io.roster.proto.storage.v1.StoredNamespaceChange;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.storage.v1.StoredOverrides;
 import io.roster.proto.storage.v1.StoredRemoval;
+import io.roster.proto.storage.v1.StoredTokenRevocation;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.HistoryLimits;
 import io.roster.server.core.command.DrainCommand;
@@ -183,6 +184,9 @@ final class CommandMapper {
             return stored.setRevokeLogins(AccountMapper.stored(revoke.revocation()));
         } else if (command instanceof AccountCommand.LogOut end) {
             return stored.setLogOut(AccountMapper.stored(end.logout()));
+        } else if (command instanceof AccountCommand.RevokeToken revoke) {
+            return stored.setRevokeToken(
+                    StoredTokenRevocation.newBuilder().setName(revoke.name()).addAllSha256(revoke.digests()));
         } else if (command instanceof AccountCommand.PutRole put) {
             return stored.setPutRole(AccountMapper.stored(put.role()));
         }
@@ -203,7 +207,7 @@ final class CommandMapper {
                     return Effect.at(index);
                 };
             }
-            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS, LOG_OUT -> {
+            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS, REVOKE_TOKEN, LOG_OUT -> {
                 AccountCommand command = accountCommand(stored);
                 yield (state, index) -> {
                     state.apply(command, index);
@@ -246,6 +250,10 @@ final class CommandMapper {
             case REMOVE_ROLE -> new AccountCommand.RemoveRole(stored.getRemoveRole());
             case LOG_OUT -> new AccountCommand.LogOut(AccountMapper.logout(stored.getLogOut()));
             case REVOKE_LOGINS -> new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins()));
+            case REVOKE_TOKEN ->
+                new AccountCommand.RevokeToken(
+                        stored.getRevokeToken().getName(),
+                        stored.getRevokeToken().getSha256List());
             default -> throw new IllegalArgumentException("no command about accounts: " + stored.getBodyCase());
         };
     }

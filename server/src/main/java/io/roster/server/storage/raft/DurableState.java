@@ -307,6 +307,8 @@ final class DurableState implements DurableData {
             case ROLE -> accounts = accounts.with(AccountMapper.role(record.getRole()));
             case REVOCATION -> accounts = accounts.with(AccountMapper.revocation(record.getRevocation()));
             case LOGOUT -> accounts = accounts.with(AccountMapper.logout(record.getLogout()));
+            case REVOKED_TOKENS ->
+                accounts = accounts.withRevokedTokens(record.getRevokedTokens().getSha256List());
             case REQUESTS -> requests.restore(record.getRequests());
             case MEMBERS -> members = record.getMembers();
             case CONTENT ->
@@ -407,6 +409,12 @@ final class DurableState implements DurableData {
         all.add(accounts.logouts().all().stream()
                 .map(logout -> Record.newBuilder()
                         .setLogout(AccountMapper.stored(logout))
+                        .build()));
+        // An empty record would keep release 0.9 from reading the file.
+        all.add(Stream.of(accounts.revokedTokens())
+                .filter(revoked -> !revoked.all().isEmpty())
+                .map(revoked -> Record.newBuilder()
+                        .setRevokedTokens(AccountMapper.stored(revoked))
                         .build()));
         all.addAll(services.records());
         return Iterators.concat(

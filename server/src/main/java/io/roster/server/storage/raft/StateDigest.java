@@ -51,6 +51,9 @@ final class StateDigest {
         for (var logout : accounts.logouts().all()) {
             digest += of("logout", logout.login(), logout.untilMs());
         }
+        for (String sha256 : accounts.revokedTokens().all()) {
+            digest += of("revoked token", sha256);
+        }
         for (var quota : configs.quotas()) {
             digest += of("quota", quota.namespace(), quota.group(), quota.configs(), quota.contentBytes());
         }

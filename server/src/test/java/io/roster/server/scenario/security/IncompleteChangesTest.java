@@ -53,7 +53,7 @@ class IncompleteChangesTest extends Sites {
 
         assertThat(browser.http(first.port(), "POST /ui/logout")).endsWith("[]");
 
-        Site.eventually(() -> assertThat(isLoggedIn(browser, members.get(1))).isFalse());
+        assertThat(isLoggedIn(browser, members.get(1))).isFalse();
         assertThat(isLoggedIn(other, members.get(1))).isTrue();
 
         members.get(1).close();
@@ -81,16 +81,6 @@ class IncompleteChangesTest extends Sites {
     }
 
     @Test
-    void aChangeOfTheUsersFileReachesOnlyOneMember() throws IOException {
-        Site site = cluster(List.of(Ports.free(), Ports.free()), settings).get(0);
-
-        assertThat(changePassword(site)).contains("The other members still accept the old credential of ann");
-        assertThat(PEER.http(site.port(), "PUT /nacos/v1/auth/users?username=ann&password=secret&newPassword=other"))
-                .contains("update user ok!", "Roster-Incomplete: The other members");
-        assertThat(site.roster("token", "delete", "script", tokenFile())).contains("old credential of script");
-    }
-
-    @Test
     void theTokensOfNacosOutlastAPasswordUntilARevocation() throws IOException {
         settings.put(Setting.NACOS_TOKENS, true);
         Site site = site("data", settings);
@@ -115,10 +105,7 @@ class IncompleteChangesTest extends Sites {
     }
 
     private UsersText users() {
-        return new UsersText()
-                .user("ann", "read *")
-                .token(operator, "operator", "operate *")
-                .token(ApiToken.random(), "script", "read *");
+        return new UsersText().user("ann", "read *").token(operator, "operator", "operate *");
     }
 
     private String tokenFile() throws IOException {

@@ -18,6 +18,7 @@ import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.ListConfigListenersRequest;
 import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.RevokeLoginsRequest;
+import io.roster.proto.v1.SetUserRequest;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.config.secret.SecretScope;
 import io.roster.server.fixture.Ports;
@@ -147,16 +148,22 @@ class OutdatedPollsTest extends Sites {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free()), settings);
         Site home = members.get(0);
         Site other = members.get(1).as(operator);
-        String ann = logIn(home, "ann");
-        register(home, ann, "1");
+        other.operator()
+                .setUser(SetUserRequest.newBuilder()
+                        .setName("dee")
+                        .setPassword("secret")
+                        .addRoles("ROLE_ADMIN")
+                        .build());
+        String dee = logIn(home, "dee");
+        register(home, dee, "1");
         other.awaitPorts("orders", 1);
 
-        changePassword(home);
-        Site.eventually(() -> assertThat(send(other, ann, "GET /v1/ns/instance/list?serviceName=orders"))
-                .startsWith(REJECTED));
+        changePassword(home, "dee");
 
-        assertThat(send(other, ann, BEAT + 1)).contains(RECORDED);
-        assertThat(send(other, ann, fullBeat(2))).startsWith(REJECTED);
+        assertThat(send(other, dee, "GET /v1/ns/instance/list?serviceName=orders"))
+                .startsWith(REJECTED);
+        assertThat(send(other, dee, BEAT + 1)).contains(RECORDED);
+        assertThat(send(other, dee, fullBeat(2))).startsWith(REJECTED);
     }
 
     @Test

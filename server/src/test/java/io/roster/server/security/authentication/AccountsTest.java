@@ -10,6 +10,7 @@ import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Durable accounts as values: two operators cannot undo each other's changes. */
@@ -42,6 +43,29 @@ class AccountsTest {
                 .isEqualTo(RegistryException.Code.ABORTED);
         assertThatThrownBy(() -> next.after(new AccountCommand.PutAccount(user("developer", List.of(), 0)), 4))
                 .hasMessage("account developer already exists");
+    }
+
+    @Test
+    void revokingATokenLeavesAUserWithItsNameAlone() {
+        Accounts next = some.after(new AccountCommand.RevokeToken("developer", List.of("a1")), 3);
+
+        assertThat(next.revokedTokens().all()).containsExactly("a1");
+        assertThat(next.find("developer")).isNotNull();
+    }
+
+    @Test
+    void atTheLimitNoFurtherTokenIsRevokedAndNoneIsForgotten() {
+        List<String> digests = IntStream.range(0, RevokedTokens.MAX_TOKENS)
+                .mapToObj(Integer::toString)
+                .toList();
+        Accounts full = some.after(new AccountCommand.RevokeToken("script", digests), 3);
+
+        assertThatThrownBy(() -> full.after(new AccountCommand.RevokeToken("job", List.of("a1")), 4))
+                .hasMessage("the limit of 10000 revoked tokens of the users file is reached");
+        assertThat(full.after(new AccountCommand.RevokeToken("script", List.of("0")), 4)
+                        .revokedTokens()
+                        .all())
+                .hasSameSizeAs(digests);
     }
 
     @Test

@@ -132,7 +132,7 @@ class PasswordChangeTest {
         assertThat(Files.readString(file)).contains(Passwords.DUMMY);
     }
 
-    private CompletableFuture<Void> setOwn(Caller caller, String password) {
+    private CompletableFuture<?> setOwn(Caller caller, String password) {
         return new AccessOperations(access, Members.NONE).setOwnPassword(caller, "PUT /nacos/v1/auth/users", password);
     }
 

@@ -54,6 +54,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Every durable command is the same after it was written and read. */
 class CommandMapperTest {
@@ -154,6 +155,24 @@ class CommandMapperTest {
         apply(CommandMapper.stored(new AccountCommand.RemoveRole("writers")), state);
         assertThat(state.accounts().all()).isEmpty();
         assertThat(state.accounts().roles()).isEmpty();
+    }
+
+    @Test
+    void onlyARevokedTokenNeedsFormatNineAndItCountsInSnapshotsAndDigests(@TempDir Path folder) throws IOException {
+        DurableState state = new DurableState(CONTENTS);
+        long emptyDigest = state.digest();
+        assertThat(state.records()).toIterable().allMatch(record -> FormatVersions.KNOWN.of(record) < 9);
+        StoredCommand.Builder revocation = CommandMapper.stored(new AccountCommand.RevokeToken("job", List.of("a1")));
+
+        apply(revocation, state);
+
+        assertThat(FormatVersions.KNOWN.of(revocation)).isEqualTo(9);
+        assertThat(state.records()).toIterable().anyMatch(record -> FormatVersions.KNOWN.of(record) == 9);
+        DurableState restored = new DurableState(CONTENTS);
+        state.snapshot().writeTo(folder.resolve("snapshot"));
+        restored.load(folder.resolve("snapshot"));
+        assertThat(restored.accounts().revokedTokens().all()).containsExactly("a1");
+        assertThat(restored.digest()).isEqualTo(state.digest()).isNotEqualTo(emptyDigest);
     }
 
     @Test

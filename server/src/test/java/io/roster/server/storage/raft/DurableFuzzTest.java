@@ -86,6 +86,7 @@ class DurableFuzzTest {
                     CommandMapper.stored(new AccountCommand.PutRole(role())),
                     CommandMapper.stored(new AccountCommand.PutAccount(
                             new Account("auditor", PrincipalView.Kind.USER, "secret", role().grants(), List.of(), 0))),
+                    CommandMapper.stored(new AccountCommand.RevokeToken("script", List.of("ab"))),
                     CommandMapper.stored(publish("", null), HistoryLimits.DEFAULT),
                     CommandMapper.stored(
                             new ConfigCommand.Batch(List.of(publish("some", SOME), publish("", null))),

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.admin.access.AccessOperations;
+import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -42,10 +43,12 @@ final class UserCalls {
 
     private final AccessControl access;
     private final AccessOperations operations;
+    private final CredentialWarnings warnings;
 
     UserCalls(AccessControl access, AccessOperations operations) {
         this.access = access;
         this.operations = operations;
+        this.warnings = operations.warnings();
     }
 
     /** A user; the password is never shown. */
@@ -67,30 +70,28 @@ final class UserCalls {
     /** As in Nacos, it is no error to remove what is not there. */
     private void remove(
             Exchange exchange, String name, String message, Function<AccountEditor, CompletableFuture<Void>> removal) {
-        change(
-                exchange,
-                name,
-                message,
-                editor -> CompletableFuture.completedFuture(editor)
-                        .thenCompose(removal)
-                        .exceptionally(failure -> {
-                            if (!(Futures.cause(failure) instanceof RegistryException refusal
-                                    && refusal.code() == RegistryException.Code.NOT_FOUND)) {
-                                Futures.rethrow(failure);
-                            }
-                            return null;
-                        }));
+        change(exchange, name, message, ifPresent(removal));
+    }
+
+    private static Function<AccountEditor, CompletableFuture<Void>> ifPresent(
+            Function<AccountEditor, CompletableFuture<Void>> removal) {
+        return editor -> CompletableFuture.completedFuture(editor)
+                .thenCompose(removal)
+                .exceptionally(failure -> {
+                    if (!(Futures.cause(failure) instanceof RegistryException refusal
+                            && refusal.code() == RegistryException.Code.NOT_FOUND)) {
+                        Futures.rethrow(failure);
+                    }
+                    return null;
+                });
     }
 
     /** Nacos's formats have no place for a warning, so it is in a header. */
-    private static void warn(Exchange exchange, List<Sentence> warnings) {
-        if (!warnings.isEmpty()) {
-            exchange.setHeader("Roster-Incomplete", String.join(" ", Sentences.texts(warnings)));
-        }
-    }
-
-    private static void answer(Exchange exchange, String message, CompletableFuture<Void> change) {
-        exchange.answerWhen(change, done -> {
+    private static void answer(Exchange exchange, String message, CompletableFuture<List<Sentence>> change) {
+        exchange.answerWhen(change, warnings -> {
+            if (!warnings.isEmpty()) {
+                exchange.setHeader("Roster-Incomplete", String.join(" ", Sentences.texts(warnings)));
+            }
             if (exchange.api() == NacosApi.WRAPPED) {
                 exchange.data(message);
             } else {
@@ -124,26 +125,30 @@ final class UserCalls {
         answer(
                 exchange,
                 "update user ok!",
-                (isOwn
-                                ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
-                                : operations.change(
+                isOwn
+                        ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
+                        : operations
+                                .change(
                                         exchange.caller(),
                                         exchange.action(),
                                         name,
-                                        editor -> editor.setPassword(name, password)))
-                        .thenRun(() -> warn(
-                                exchange,
-                                isOwn
-                                        ? operations.warnings().ofOwnPassword(name)
-                                        : operations.warnings().ofAssignedPassword(name))));
+                                        editor -> editor.setPassword(name, password))
+                                .thenApply(
+                                        unreached -> warnings.ofPassword(name, warnings.ofAccount(name, unreached))));
     }
 
     void deleteUser(Exchange exchange) {
         String name = exchange.parameters().required(USERNAME);
-        remove(exchange, name, "delete user ok!", editor -> {
-            List<Sentence> warnings = operations.warnings().ofAccount(name);
-            return editor.deleteUser(name).thenRun(() -> warn(exchange, warnings));
-        });
+        answer(
+                exchange,
+                "delete user ok!",
+                operations
+                        .change(
+                                exchange.caller(),
+                                exchange.action(),
+                                name,
+                                ifPresent(editor -> editor.deleteUser(name)))
+                        .thenApply(unreached -> warnings.ofAccount(name, unreached)));
     }
 
     /** Nacos creates its first administrator with this call. Here the users file has the first one. */
@@ -176,9 +181,8 @@ final class UserCalls {
         String role = exchange.parameters().required(ROLE);
         String user = exchange.parameters().required(USERNAME);
         change(exchange, user, "add role ok!", editor -> {
-            CompletableFuture<Void> exists = CompletableFuture.completedFuture(user)
-                    .thenAccept(editor::checkLocal)
-                    .thenCompose(local -> editor.accounts().role(role) == null
+            CompletableFuture<Void> exists = editor.checkUser(user)
+                    .thenCompose(checked -> editor.accounts().role(role) == null
                             ? editor.editRole(role, grants -> grants)
                             : CompletableFuture.completedFuture(null));
             return exists.thenCompose(done -> editor.editUser(user, account -> with(account, role)));
