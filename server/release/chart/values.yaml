@@ -126,7 +126,8 @@ tolerations: []
 priorityClassName: ""
 schedulerName: ""
 runtimeClassName: ""
-terminationGracePeriodSeconds: 30
+# A pod pauses for 10 s before it stops. Allow for that, and for the settings leave-grace and shutdown-grace.
+terminationGracePeriodSeconds: 40
 dnsPolicy: ""
 dnsConfig: {}
 hostAliases: []

@@ -78,7 +78,7 @@ spec:
     spec:
       enableServiceLinks: false
       {{- $seconds := .Values.terminationGracePeriodSeconds }}
-      terminationGracePeriodSeconds: {{ kindIs "invalid" $seconds | ternary 30 $seconds | int }}
+      terminationGracePeriodSeconds: {{ kindIs "invalid" $seconds | ternary 40 $seconds | int }}
       {{- with $account.name }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -190,6 +190,11 @@ spec:
               scheme: {{ $scheme }}
             timeoutSeconds: 5
             failureThreshold: 6
+          # Kubernetes removes the pod from the Service meanwhile, so that no client is sent back to it.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "10"]
           {{- end }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:

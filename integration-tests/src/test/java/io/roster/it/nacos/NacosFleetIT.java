@@ -8,16 +8,12 @@ import static io.roster.it.fixture.nacos.NacosFleetScenario.SERVICES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.ClusterProcesses;
 import io.roster.it.fixture.nacos.NacosScenario;
 import io.roster.it.fixture.nacos.NacosVersion;
 import io.roster.proto.v1.ClientSummary;
-import io.roster.proto.v1.ListClientsRequest;
-import io.roster.proto.v1.OperatorGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,9 +43,6 @@ class NacosFleetIT {
             cluster.kill(round % MEMBERS);
             cluster.restart(round % MEMBERS);
             for (int i = 0; i < MEMBERS; i++) {
-                // A client that moves while it repeats its registrations can forget one: it marks all as missing, and
-                // then takes the former server's last response as a confirmation. So the manual asks for this pause.
-                awaitAllBack(cluster, List.of());
                 cluster.server(i).stop();
                 cluster.restart(i);
             }
@@ -66,14 +59,14 @@ class NacosFleetIT {
                 ExternalProgram fleet = start(version, cluster)) {
             ask(fleet, "start", cluster);
             List<String> former =
-                    clients(cluster).stream().map(ClientSummary::getClientId).toList();
+                    cluster.clients(0).stream().map(ClientSummary::getClientId).toList();
 
             ask(fleet, "reconnect", cluster);
 
             awaitAllBack(cluster, former);
             await("the grace periods are over")
                     .atMost(Timeouts.EVENT)
-                    .until(() -> clients(cluster).stream().noneMatch(ClientSummary::hasDisconnectedForMs));
+                    .until(() -> cluster.clients(0).stream().noneMatch(ClientSummary::hasDisconnectedForMs));
             ask(fleet, "check", cluster);
             ask(fleet, "shut down one", cluster);
         }
@@ -101,34 +94,17 @@ class NacosFleetIT {
     /** Waits until all clients have repeated their registrations and subscriptions, on other connections than the former ones. */
     private static void awaitAllBack(ClusterProcesses cluster, List<String> former) {
         await().atMost(Timeouts.PROCESS).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
-            List<ClientSummary> connected = clients(cluster).stream()
+            List<ClientSummary> connected = cluster.clients(0).stream()
                     .filter(client -> !client.hasDisconnectedForMs() && !former.contains(client.getClientId()))
                     .toList();
             assertThat(connected.stream()
                             .mapToInt(ClientSummary::getRegistrations)
                             .sum())
                     .isEqualTo(PROVIDERS * SERVICES);
-            // A client that reconnects twice can forget a subscription. It still polls that service.
-            assertThat(connected)
-                    .filteredOn(client -> client.getSubscriptions() > 0)
-                    .hasSize(CONSUMERS);
+            assertThat(connected.stream()
+                            .mapToInt(ClientSummary::getSubscriptions)
+                            .sum())
+                    .isEqualTo(CONSUMERS * SERVICES);
         });
-    }
-
-    private static List<ClientSummary> clients(ClusterProcesses cluster) {
-        ManagedChannel channel = ManagedChannelBuilder.forAddress(
-                        "127.0.0.1", cluster.server(0).grpcPort())
-                .usePlaintext()
-                .build();
-        try {
-            return OperatorGrpc.newBlockingStub(channel)
-                    .listClients(ListClientsRequest.newBuilder()
-                            .setAllServers(true)
-                            .setPageSize(1_000)
-                            .build())
-                    .getClientsList();
-        } finally {
-            channel.shutdownNow();
-        }
     }
 }

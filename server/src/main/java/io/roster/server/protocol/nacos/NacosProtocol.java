@@ -57,7 +57,7 @@ public record NacosProtocol(NacosServices grpc, NacosHttpApi http) implements Pr
 
     @Override
     public void beforeDrain() {
-        grpc.reset(0);
+        grpc.drain();
     }
 
     @Override

@@ -240,6 +240,7 @@ public final class ConfigHandlers {
     private void listen(Request request) {
         ConfigBody body = request.body().config;
         ConfigListening listening = request.session().configs();
+        request.response().means(ClientMove.Response.LISTEN);
         listening.update(
                 body.listened,
                 body.isListening,
@@ -268,6 +269,7 @@ public final class ConfigHandlers {
     }
 
     private static void watch(RequestHandlers.Request request) {
+        request.response().means(ClientMove.Response.CONFIRMATION);
         request.session().configWatches().onRequest(request.body(), request.caller(), request.response());
     }
 }

@@ -84,6 +84,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** Whether it has read on this connection. A new process reads first; one that reconnects listens first. */
     private boolean hasRead;
 
+    /** Whether the client was told of a change since its last listen request. A Java client then listens again. */
+    private boolean isListenDue;
+
     /** Null before its first listener. Written by the loop. */
     private volatile @Nullable ListenerSession session;
 
@@ -178,6 +181,7 @@ final class ConfigListening implements ListeningClients.Waiter {
             Caller caller,
             String ip,
             BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
+        isListenDue = false;
         if (isListening) {
             requireListened(caller, named.stream().map(this::key));
         }
@@ -205,6 +209,7 @@ final class ConfigListening implements ListeningClients.Waiter {
                             // After a failed read, clients would listen again at once.
                             if (hasChanged(key, listener) && !isWithheld(key)) {
                                 listener.knowsOfChange = true;
+                                isListenDue = true;
                                 changed.add(each);
                             }
                         } catch (RegistryException full) {
@@ -213,6 +218,10 @@ final class ConfigListening implements ListeningClients.Waiter {
                     }
                 },
                 () -> done.accept(refusal.get(), changed));
+    }
+
+    boolean isListenDue() {
+        return isListenDue;
     }
 
     /**
@@ -429,6 +438,7 @@ final class ConfigListening implements ListeningClients.Waiter {
         }
         changed.knowsOfChange = true;
         changed.notifications++;
+        isListenDue = true;
         out.send(Payloads.request(
                 "ConfigChangeNotifyRequest", "config", parts.requestIds().get(), json -> {
                     json.writeStringField("dataId", changed.name.dataId());

@@ -29,6 +29,10 @@ final class NacosConnection {
     private @Nullable ConnectionStart checked;
 
     private @Nullable NacosSession session;
+
+    /** That of the last session, which it outlasts. */
+    private @Nullable ClientMove move;
+
     private boolean hasEnded;
 
     private NacosConnection(GrpcConnection transport) {
@@ -119,6 +123,11 @@ final class NacosConnection {
         return session;
     }
 
+    /** Null before the first session. */
+    synchronized @Nullable ClientMove move() {
+        return move;
+    }
+
     /** The client has sent a ServerCheckRequest; false unless that is the start of the connection. */
     synchronized boolean check(ConnectionStart start) {
         if (hasEnded || session != null || checked != null) {
@@ -138,6 +147,7 @@ final class NacosConnection {
             return false;
         }
         session = newSession;
+        move = newSession.move();
         endCheck();
         return true;
     }

@@ -37,6 +37,11 @@ final class NacosResponseWriter {
     private @Nullable Caller caller;
     private @Nullable ServiceName service;
 
+    /** Null if no move can withhold the response. These two are set before the request takes effect. */
+    private @Nullable ClientMove move;
+
+    private ClientMove.Response meaning = ClientMove.Response.ORDINARY;
+
     /**
      * @param type the type of the response
      */
@@ -53,6 +58,16 @@ final class NacosResponseWriter {
     void reportTo(RejectedClients clients, Caller unverified) {
         rejected = clients;
         caller = unverified;
+    }
+
+    /** The response is sent only if the move of its client admits it. */
+    void passThrough(@Nullable ClientMove ofClient) {
+        move = ofClient;
+    }
+
+    /** The response confirms something that the client must repeat on its next connection. */
+    void means(ClientMove.Response confirmation) {
+        meaning = confirmation;
     }
 
     void onAuthenticated(Caller known) {
@@ -76,8 +91,10 @@ final class NacosResponseWriter {
     }
 
     void send(EncodedMessage message) {
-        call.onNext(message);
-        call.onCompleted();
+        if (move == null || move.admits(meaning, call)) {
+            call.onNext(message);
+            call.onCompleted();
+        }
     }
 
     /** Reports success, with further fields. */

@@ -38,7 +38,7 @@ public final class NacosServices {
                 parts.registry(),
                 parts.access(),
                 parts.clients().usages(),
-                shared.nextConnections(),
+                shared.serverChecks(),
                 handlers,
                 maxMessageBytes);
     }
@@ -72,9 +72,15 @@ public final class NacosServices {
         return new NacosConnection.Filter();
     }
 
-    /** Asks every client to connect to another server, one after the other within a time. */
+    /** This server stops: asks every client to connect to another server, one after the other within a time. */
     public void reset(long withinMs) {
+        shared.serverChecks().onStopping();
         shared.keepAlives().values().forEach(sessions -> sessions.reset(withinMs));
+    }
+
+    /** The port is about to close: asks the remaining clients to leave at once. */
+    public void drain() {
+        shared.keepAlives().values().forEach(SessionKeepAlive::drain);
     }
 
     public boolean hasJavaClients() {

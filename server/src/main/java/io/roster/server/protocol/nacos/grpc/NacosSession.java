@@ -74,15 +74,13 @@ final class NacosSession implements OutboundStream {
     private final ConfigListening configs;
     private final FuzzyWatches configWatches;
     private final SessionLogins logins;
+    private final ClientMove move;
     private boolean hasEnded;
 
     /** Null unless a registration or a subscription was refused for its token. */
     private @Nullable RefusedToken refused;
 
-    /** Whether the client was asked to connect to another server because this one stops. */
-    private boolean isLeaving;
-
-    /** Whether the server has asked the client to connect again. Read by any thread. */
+    /** Whether the server has decided that the client must connect again. Read by any thread. */
     private volatile boolean isReplaced;
 
     NacosSession(
@@ -108,6 +106,7 @@ final class NacosSession implements OutboundStream {
                 new ConfigListening(parts, loop, out, connection, client.info().labels());
         this.configWatches = new FuzzyWatches(parts, shared.configWatches(), loop, out);
         this.logins = new SessionLogins(parts.access().openCalls(), revoked -> loop.execute(() -> onRevoked(revoked)));
+        this.move = new ClientMove(loop, configs::isListenDue);
         shared.keepAlive(fanout).add(this);
     }
 
@@ -129,6 +128,11 @@ final class NacosSession implements OutboundStream {
 
     ConfigListening configs() {
         return configs;
+    }
+
+    /** Any thread. */
+    ClientMove move() {
+        return move;
     }
 
     /** Runs a task on the session's loop. Any thread. */
@@ -349,10 +353,6 @@ final class NacosSession implements OutboundStream {
      * between the two.
      */
     void reset() {
-        if (isLeaving) {
-            return;
-        }
-        isLeaving = true;
         if (isJavaClient() && !parts.hasAnotherServer()) {
             isReplaced = true;
             close(CloseReason.GRACEFUL, "the server is stopping");
@@ -361,8 +361,14 @@ final class NacosSession implements OutboundStream {
         }
     }
 
+    /** The port is about to close, so the client must leave now. Its open calls would delay the stop. */
+    void drain() {
+        reset();
+        move.finish();
+    }
+
     /** An operator wants the client to connect again: to this server or, with null, to any other one. */
-    void move(@Nullable HostAndPort server) {
+    void redirect(@Nullable HostAndPort server) {
         askToReconnect(server, leavingMs(), "an operator has redirected it to another server");
     }
 
@@ -376,11 +382,16 @@ final class NacosSession implements OutboundStream {
 
     /**
      * Asks the client to reconnect, and later ends its stream, which also moves the clients that ignore the request.
+     * Only the first call has an effect: a second request would make the client leave its next connection, whose server
+     * is not prepared.
      *
      * @param next only an address that an operator gave, because the Go client 2.3.5 retries it for ever; with null, the client
      *     takes the next address of its own list
      */
     private void askToReconnect(@Nullable HostAndPort next, long withinMs, String reason) {
+        if (isReplaced) {
+            return;
+        }
         // Its next server may not have its registrations yet when this stream ends.
         isReplaced = true;
         if (next == null && client.info().sdk().startsWith("Nacos-Go-Client") && parts.hasAnotherServer()) {
@@ -388,13 +399,20 @@ final class NacosSession implements OutboundStream {
             loop.execute(() -> close(CloseReason.GRACEFUL, reason));
             return;
         }
-        out.send(request("ConnectResetRequest", json -> {
-            if (next != null) {
-                json.writeStringField("serverIp", next.getHost());
-                json.writeStringField("serverPort", Integer.toString(next.getPort()));
-            }
-        }));
-        loop.after(withinMs, () -> close(CloseReason.GRACEFUL, reason));
+        Runnable ask = () -> {
+            out.send(request("ConnectResetRequest", json -> {
+                if (next != null) {
+                    json.writeStringField("serverIp", next.getHost());
+                    json.writeStringField("serverPort", Integer.toString(next.getPort()));
+                }
+            }));
+            loop.after(withinMs, () -> close(CloseReason.GRACEFUL, reason));
+        };
+        if (isJavaClient()) {
+            move.begin(ask);
+        } else {
+            ask.run();
+        }
     }
 
     /**
@@ -412,10 +430,12 @@ final class NacosSession implements OutboundStream {
     private void close(CloseReason reason, String message) {
         out.close(Status.UNAVAILABLE.withDescription(message));
         end(reason, message);
+        move.finish();
     }
 
     /** The stream or its connection has ended, whichever comes first. Any thread. */
     void end(CloseReason reason, String message) {
+        move.onStreamEnded();
         connection.close(this);
         start.end();
         GracePeriods grace = parts.clients().gracePeriods();

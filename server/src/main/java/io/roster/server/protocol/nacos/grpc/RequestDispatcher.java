@@ -64,7 +64,7 @@ final class RequestDispatcher {
     private final Registry registry;
     private final AccessControl access;
     private final PrincipalUsages usages;
-    private final NextConnections nextConnections;
+    private final ServerChecks serverChecks;
     private final RequestHandlers handlers;
     private final int maxMessageBytes;
     private final AtomicBoolean hasExplainedUnregistered = new AtomicBoolean();
@@ -73,13 +73,13 @@ final class RequestDispatcher {
             Registry registry,
             AccessControl access,
             PrincipalUsages usages,
-            NextConnections nextConnections,
+            ServerChecks serverChecks,
             RequestHandlers handlers,
             int maxMessageBytes) {
         this.registry = registry;
         this.access = access;
         this.usages = usages;
-        this.nextConnections = nextConnections;
+        this.serverChecks = serverChecks;
         this.handlers = handlers;
         this.maxMessageBytes = maxMessageBytes;
     }
@@ -102,22 +102,24 @@ final class RequestDispatcher {
             return;
         }
         if (type.equals("ServerCheckRequest")) {
-            nextConnections.onServerCheck(connection, payload.clientIp());
-            new NacosResponseWriter(response, "ServerCheckResponse").ok(json -> {
-                json.writeStringField("connectionId", connection.id());
-                json.writeBooleanField("supportAbilityNegotiation", true);
-            });
+            serverChecks.answer(connection, payload.clientIp(), response);
             return;
         }
         Handler handler = handlers.find(type);
-        NacosSession session = connection.session();
         if (handler == null) {
             refuse(response, GrpcErrorCode.NO_HANDLER, "RequestHandler Not Found");
-        } else if (session == null) {
+            return;
+        }
+        NacosSession session = connection.session();
+        NacosResponseWriter writer = new NacosResponseWriter(response, handler.responseType());
+        if (!type.equals("HealthCheckRequest")) {
+            // A client that checks its connection is not about to close it.
+            writer.passThrough(connection.move());
+        }
+        if (session == null) {
             explainUnregistered(connection);
-            refuse(response, GrpcErrorCode.UNREGISTERED, "Connection is unregistered.");
+            writer.send(NacosResponseWriter.error(GrpcErrorCode.UNREGISTERED, "Connection is unregistered."));
         } else {
-            NacosResponseWriter writer = new NacosResponseWriter(response, handler.responseType());
             if (REGISTRATIONS.contains(type)) {
                 writer.reportTo(access.rejected(), connection.anonymous());
             }

@@ -144,6 +144,7 @@ public final class RequestHandlers {
 
     private static void watch(Request request) {
         request.session().onRead();
+        request.response().means(ClientMove.Response.CONFIRMATION);
         request.session().watches().onRequest(request.body(), request.caller(), request.response());
     }
 
@@ -268,6 +269,7 @@ public final class RequestHandlers {
             kinds.check(service, false);
             request.session().onRegister(instances.get(0).key());
         }
+        request.response().means(ClientMove.Response.CONFIRMATION);
         commands.executeIfAuthorized(
                 request.caller(),
                 new ReplaceInstances(service, request.session().client(), instances),
@@ -310,6 +312,7 @@ public final class RequestHandlers {
         String clusters = request.body().clusters;
         View view = decoder.view(clusters, false);
         if (request.body().subscribe) {
+            request.response().means(ClientMove.Response.CONFIRMATION);
             request.session()
                     .subscribe(
                             service,

@@ -81,7 +81,7 @@ final class SessionKeepAlive {
                         .toList()
                         .iterator(),
                 SLICE,
-                session -> session.move(server),
+                session -> session.redirect(server),
                 () -> {}));
     }
 
@@ -89,6 +89,12 @@ final class SessionKeepAlive {
     void dismiss() {
         loop.execute(
                 () -> loop.forEachInSlices(new ArrayList<>(sessions).iterator(), SLICE, NacosSession::reset, () -> {}));
+    }
+
+    /** The port is about to close. Any thread. */
+    void drain() {
+        timer.cancel();
+        loop.execute(() -> new ArrayList<>(sessions).forEach(NacosSession::drain));
     }
 
     /** Permissions have changed. Any thread. */

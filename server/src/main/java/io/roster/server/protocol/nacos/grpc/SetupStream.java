@@ -117,6 +117,9 @@ final class SetupStream extends StreamCall<InboundPayload> {
         session = opened;
         if (!connection.open(opened)) {
             opened.end(CloseReason.LOST, "its connection ended");
+        } else if (shared.serverChecks().rejectsClients()) {
+            // The stop has begun since its check.
+            opened.reset();
         }
     }
 

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import io.roster.server.core.state.Registry;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.Objects;
 record SharedSessionState(
         Map<Fanout, SessionKeepAlive> keepAlives,
         NextConnections nextConnections,
+        ServerChecks serverChecks,
         FuzzyWatchIndex watches,
         FuzzyWatchIndex configWatches,
         ServiceInfoEncoder lists) {
@@ -34,12 +36,13 @@ record SharedSessionState(
         var configWatches =
                 new FuzzyWatchIndex(new WatchedNames.Configs(parts.store(), parts.permissions(), parts.returning()));
         parts.store().listen(key -> configWatches.onChange(WatchedNames.Configs.name(key)));
+        EventLoop loop = fanouts.all().get(0).loop();
+        var nextConnections = new NextConnections(
+                parts.clients().gracePeriods(), parts.members().others(), loop);
         return new SharedSessionState(
                 Map.copyOf(keepAlives),
-                new NextConnections(
-                        parts.clients().gracePeriods(),
-                        parts.members().others(),
-                        fanouts.all().get(0).loop()),
+                nextConnections,
+                new ServerChecks(parts, nextConnections, loop),
                 watches,
                 configWatches,
                 new ServiceInfoEncoder(

@@ -114,6 +114,7 @@ class ClientDetectionTest {
     void aJavaClientThatIsSlowToReconnectKeepsItsStream() {
         NacosWireServer.Client go = server.client("Nacos-Go-Client:v2.3.5");
 
+        server.loops.advance(1_000);
         server.moveTo("127.0.0.2:8848");
         server.loops.advance(9_000);
 

@@ -134,6 +134,12 @@ final class NacosWireServer implements AutoCloseable {
         loops.settle();
     }
 
+    /** The time for leaving is over, and the port is about to close. */
+    void drain() {
+        services.drain();
+        loops.settle();
+    }
+
     /** Asks every client to connect to a certain server or, with null, to any other one. */
     void moveTo(@Nullable String address) {
         Set<String> ids = clients.after("").stream().map(each -> each.id()).collect(Collectors.toSet());

@@ -4,13 +4,16 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.proto.nacos.Payload;
 import io.roster.server.client.Situation;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.security.AccessControl;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +73,7 @@ class RedirectTest {
         } else {
             server.moveTo(null);
         }
-        server.loops.advance(1);
+        server.loops.advance(300);
 
         assertAskedWithoutAnAddress(java);
         assertThat(java.stream.status()).isNull();
@@ -85,26 +88,59 @@ class RedirectTest {
         NacosWireServer.Client client = server.client(version);
 
         server.moveTo("127.0.0.3:8848");
+        server.loops.advance(300);
 
         assertThat(client.received()).singleElement().asString().contains("\"serverIp\":\"127.0.0.3\"");
     }
 
-    /** It has only this address, or a proxy has chosen this member again. */
+    /** A proxy has chosen this member again. */
     @Test
-    void aClientThatReturnsToAStoppingMemberIsServedUntilThePortCloses() {
-        NacosWireServer.Client first = server.client(JAVA);
-        first.register("orders", "127.0.0.9");
+    void aStoppingMemberRejectsNewConnectionsAfterAMoment() {
         server.reset();
 
-        NacosWireServer.Client returned = server.client(JAVA);
-        first.disconnect();
-        server.loops.advance(3_000);
+        Future<Payload> check = server.connect().start(NacosPayloads.of("ServerCheckRequest", "{}"));
 
-        assertThat(server.node.list("orders")).hasSize(1);
-        assertThat(returned.register("orders", "127.0.0.9")).contains("\"resultCode\":200");
-        assertThat(returned.received()).isEmpty();
+        server.loops.advance(99);
+        assertThat(check).isNotDone();
+        server.loops.advance(1);
+        assertThat(check).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("UNAVAILABLE");
+    }
+
+    @Test
+    void aClientWhoseCheckCameJustBeforeTheStopIsAskedToMoveToo() {
         server.reset();
-        assertAskedWithoutAnAddress(returned);
+
+        NacosWireServer.Client late = server.client(JAVA);
+        server.loops.advance(300);
+
+        assertAskedWithoutAnAddress(late);
+    }
+
+    @Test
+    void theLastUsableMemberServesNewClientsUntilItsPortCloses() {
+        server.reset();
+        otherMember = MemberView.State.ENDED;
+
+        assertThat(server.connect().ask("ServerCheckRequest", "{}")).startsWith("ServerCheckResponse");
+        NacosWireServer.Client client = server.client(JAVA);
+        assertThat(client.register("orders", "127.0.0.9")).contains("\"resultCode\":200");
+        server.drain();
+        assertThat(client.stream.status()).isNotNull();
+    }
+
+    /** The port would wait for an open call. */
+    @Test
+    void aClientThatHasNotMovedWhenThePortClosesIsAskedAtOnceAndKeepsNoCallOpen() {
+        NacosWireServer.Client client = server.client(JAVA);
+        server.reset();
+        Future<Payload> open = client.start(
+                NacosPayloads.of("SubscribeServiceRequest", "{\"serviceName\":\"orders\",\"subscribe\":true}"));
+        assertThat(open).isNotDone();
+
+        server.drain();
+
+        assertAskedWithoutAnAddress(client);
+        assertThat(open).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("UNAVAILABLE");
     }
 
     private static void assertAskedWithoutAnAddress(NacosWireServer.Client client) {

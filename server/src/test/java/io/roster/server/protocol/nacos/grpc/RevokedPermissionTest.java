@@ -137,11 +137,12 @@ class RevokedPermissionTest {
         subscribes(consumer, auditor, "orders");
         annMayReadOnlyStock();
         publishes("orders");
-        assertThat(subscribe(consumer, auditor, "orders")).contains("\"errorCode\":403");
+        NacosWireServer.Client reconnected = server.client();
+        assertThat(subscribe(reconnected, auditor, "orders")).contains("\"errorCode\":403");
         replaceUsers(others().token(auditor, "auditor", "read *"));
         assertThat(lists(consumer)).isEmpty();
-        assertThat(subscribe(consumer, auditor, "orders")).contains("10.0.0.");
-        assertThat(consumer.receivedAfterDelay()).singleElement().asString().contains("10.0.0.");
+        assertThat(subscribe(reconnected, auditor, "orders")).contains("10.0.0.");
+        assertThat(reconnected.receivedAfterDelay()).singleElement().asString().contains("10.0.0.");
     }
 
     /** Without this, a mistake of a few seconds in the users file would cut the client off from all later changes. */
@@ -154,6 +155,7 @@ class RevokedPermissionTest {
                         "{\"serviceName\":\"stock\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"10.9.9.9\"}}"))
                 .contains("\"resultCode\":200");
         annMayReadOnlyStock();
+        server.loops.advance(300);
         assertThat(consumer.received()).singleElement().asString().startsWith("ConnectResetRequest");
         consumer.disconnect();
         server.loops.settle();
