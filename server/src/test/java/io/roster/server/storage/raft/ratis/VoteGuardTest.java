@@ -53,6 +53,9 @@ class VoteGuardTest {
         second = logs.members().get(1);
         third = logs.members().get(2);
         logs.openAll();
+        // A member that has only received a snapshot has no entry from which it could rebuild the group.
+        eventually(() -> logs.members().stream()
+                .allMatch(each -> each.log().view().voters().size() == 3));
         append(first, "acknowledged");
         eventually(() -> logs.members().stream().allMatch(each -> each.applied().contains("acknowledged")));
     }
