@@ -244,6 +244,7 @@ public final class ConfigHandlers {
         listening.update(
                 body.listened,
                 body.isListening,
+                request.session().isJavaClient(),
                 request.caller(),
                 request.clientIp(),
                 (refusal, changed) -> request.response().guard(() -> {

@@ -44,6 +44,9 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** The time that a client needs for the response to its read. Then it is notified of the next change. */
     private static final long RESPONSE_TIME_MS = 50;
 
+    /** The time that a Java client gets to mark its listeners as present, before it is notified of their changes. */
+    private static final long MARKING_TIME_MS = 100;
+
     /** Notifications without a read. The Go client never says that it has stopped listening. */
     private static final int MAX_NOTIFICATIONS = 3;
 
@@ -172,12 +175,14 @@ final class ConfigListening implements ListeningClients.Waiter {
     /**
      * Adds or removes listeners.
      *
+     * @param isJavaClient see {@link #notifyLater}
      * @param done receives the refusal if the client listens to too many, and the configurations whose content differs from what
      *     the client has
      */
     void update(
             List<ConfigBody.Listened> named,
             boolean isListening,
+            boolean isJavaClient,
             Caller caller,
             String ip,
             BiConsumer<@Nullable RegistryException, List<ConfigBody.Listened>> done) {
@@ -209,7 +214,6 @@ final class ConfigListening implements ListeningClients.Waiter {
                             // After a failed read, clients would listen again at once.
                             if (hasChanged(key, listener) && !isWithheld(key)) {
                                 listener.knowsOfChange = true;
-                                isListenDue = true;
                                 changed.add(each);
                             }
                         } catch (RegistryException full) {
@@ -217,7 +221,29 @@ final class ConfigListening implements ListeningClients.Waiter {
                         }
                     }
                 },
-                () -> done.accept(refusal.get(), changed));
+                () -> {
+                    if (isJavaClient && changed.size() < named.size()) {
+                        changed.forEach(this::notifyLater);
+                        changed.clear();
+                    }
+                    isListenDue |= !changed.isEmpty();
+                    done.accept(refusal.get(), changed);
+                });
+    }
+
+    /**
+     * Reports a change by a notification instead of in the response. A Java client runs the callbacks of a response's
+     * changes first, and only then marks the request's other listeners as present. If it has reconnected meanwhile, as
+     * after a crash, it does not repeat those. So a response names either all configurations of its request or none.
+     */
+    private void notifyLater(ConfigBody.Listened name) {
+        ConfigKey key = Objects.requireNonNull(key(name));
+        Listener listener = listeners.get(key);
+        if (listener != null) {
+            listener.knowsOfChange = false;
+            listener.earliestMs = loop.nowMs() + MARKING_TIME_MS;
+            loop.after(MARKING_TIME_MS, () -> onChange(key));
+        }
     }
 
     boolean isListenDue() {

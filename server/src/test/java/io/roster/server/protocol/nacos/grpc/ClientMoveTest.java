@@ -145,6 +145,24 @@ class ClientMoveTest {
         assertTheMoveWaitsForAListenRequest();
     }
 
+    /** No wait covers a crash, or a callback that outlasts a stop. */
+    @Test
+    void aChangeBesideAnUnchangedListenerFollowsAsANotification() {
+        publish();
+        Payload both = payload(
+                "ConfigBatchListenRequest",
+                "'listen':true,'configListenContexts':[{" + CONFIG + ",'md5':''},{'dataId':'b','group':'G','md5':''}]");
+
+        assertThat(client.ask(both)).contains("\"changedConfigs\":[]");
+        server.loops.advance(99);
+        assertThat(client.received()).isEmpty();
+        server.loops.advance(1);
+        assertThat(client.received()).singleElement().asString().contains("ConfigChangeNotifyRequest", "orders.yaml");
+
+        assertThat(client.ask(Repeated.LISTENER.request())).contains("orders.yaml");
+        assertThat(server.client("Nacos-Go-Client:v2.3.5").ask(both)).contains("orders.yaml");
+    }
+
     @Test
     void aCallbackThatNeverReturnsDelaysTheMoveByTenSeconds() {
         publish();

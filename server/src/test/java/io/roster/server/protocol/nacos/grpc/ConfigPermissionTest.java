@@ -76,7 +76,11 @@ class ConfigPermissionTest {
 
     @Test
     void oneRequestListensToTheReadableConfigurationsOnly() {
-        assertThat(listen()).contains("\"resultCode\":200", "orders").doesNotContain("secret");
+        assertThat(listen()).contains("\"resultCode\":200").doesNotContain("secret");
+        server.loops.advance(100);
+        assertThat(notifications()).singleElement().asString().contains("orders");
+        listener.ask(auditor, "ConfigQueryRequest", "{" + name("orders") + "}");
+        server.loops.advance(100);
         publish("secret", "2");
         assertThat(notifications()).isEmpty();
         publish("orders", "2");
