@@ -127,7 +127,7 @@ priorityClassName: ""
 schedulerName: ""
 runtimeClassName: ""
 # A pod pauses for 10 s before it stops. Allow for that, and for the settings leave-grace and shutdown-grace.
-terminationGracePeriodSeconds: 40
+terminationGracePeriodSeconds: 30
 dnsPolicy: ""
 dnsConfig: {}
 hostAliases: []

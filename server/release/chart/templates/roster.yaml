@@ -78,7 +78,7 @@ spec:
     spec:
       enableServiceLinks: false
       {{- $seconds := .Values.terminationGracePeriodSeconds }}
-      terminationGracePeriodSeconds: {{ kindIs "invalid" $seconds | ternary 40 $seconds | int }}
+      terminationGracePeriodSeconds: {{ kindIs "invalid" $seconds | ternary 30 $seconds | int }}
       {{- with $account.name }}
       serviceAccountName: {{ quote . }}
       {{- end }}

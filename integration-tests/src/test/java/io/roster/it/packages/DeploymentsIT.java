@@ -63,7 +63,7 @@ class DeploymentsIT {
         assertThat(secured.get("volumes").findValuesAsText("secretName"))
                 .containsExactlyInAnyOrder("roster-users", "roster-tls");
         assertThat(secured.at("/containers/0/lifecycle/preStop/exec/command")).hasToString("[\"sleep\",\"10\"]");
-        assertThat(secured.path("terminationGracePeriodSeconds").asInt()).isEqualTo(40);
+        assertThat(secured.path("terminationGracePeriodSeconds").asInt()).isEqualTo(30);
 
         JsonNode trial = pod(" --set insecure=true,replicas=5,settings.dns-port=8053");
         assertThat(trial.at("/containers/0/args").toString())
