@@ -137,7 +137,6 @@ class ArchitectureTest {
             "storage.raft.UnusedLog",
             "storage.raft.UpgradeBackup",
             "storage.raft.ratis.LogFiles",
-            "storage.raft.ratis.LogPreparation",
             "migration.writelog.WriteLog",
             "storage.warmstart.SnapshotFile");
 
