@@ -75,7 +75,7 @@ SPDX-License-Identifier: Apache-2.0
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -85,16 +85,17 @@ SPDX-License-Identifier: Apache-2.0
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- What Roster is tested with. -->
+    <!-- roster-junit must work with JUnit 5, which Spring Boot 3 manages. -->
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jazzer.version>0.30.0</jazzer.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
-    <xchart.version>4.0.3</xchart.version>
+    <xchart.version>4.0.4</xchart.version>
 
     <!-- What Roster is checked with. -->
     <!-- Error Prone 2.43 and newer need JDK 21 to run; the build must run on 17. -->
@@ -388,7 +389,7 @@ SPDX-License-Identifier: Apache-2.0
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
@@ -408,7 +409,7 @@ SPDX-License-Identifier: Apache-2.0
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-wrapper-plugin</artifactId>
@@ -437,23 +438,22 @@ SPDX-License-Identifier: Apache-2.0
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- 4.x and 5.x need Maven 3.9. -->
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <sourceDirectories>
               <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
             </sourceDirectories>
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${grpc-generator.version}</version>
                 <!-- Leaves out the one annotation that would need a library of its own. -->
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions>
             <execution>
@@ -468,7 +468,7 @@ SPDX-License-Identifier: Apache-2.0
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <id>registry-fixtures</id>
@@ -531,7 +531,7 @@ SPDX-License-Identifier: Apache-2.0
 
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- JUnit runs the classes in parallel. With more forks, Surefire would give each only one class at a time. -->
             <forkCount>1</forkCount>
@@ -549,7 +549,7 @@ SPDX-License-Identifier: Apache-2.0
         <!-- One fork at a time: two cores, and tests that measure must not disturb each other. -->
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
@@ -565,7 +565,7 @@ SPDX-License-Identifier: Apache-2.0
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -575,7 +575,7 @@ SPDX-License-Identifier: Apache-2.0
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[17,)</version>
@@ -592,7 +592,7 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>
@@ -665,7 +665,7 @@ SPDX-License-Identifier: Apache-2.0
 
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -722,7 +722,7 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <java>

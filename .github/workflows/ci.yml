@@ -50,8 +50,18 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: integration-tests/src/test/go/go.mod
+          cache-dependency-path: integration-tests/src/test/*/*.sum
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - name: Allow user namespaces, in which tests fill a small disk
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run

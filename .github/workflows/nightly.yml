@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -72,15 +72,19 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
+          # The gate runs on the newest LTS, and the suites on the oldest supported JDK.
           java-version: 17
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: actions/setup-go@v6
         with:
           go-version-file: integration-tests/src/test/go/go.mod
           cache-dependency-path: integration-tests/src/test/go/*.sum
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

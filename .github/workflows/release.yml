@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Build the packages, and try the libraries in a new project
         run: server/release/check-libraries "-Drepository.url=$URL" "-Dimage.repository=$IMAGE"
         env:

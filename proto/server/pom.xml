@@ -57,7 +57,7 @@ SPDX-License-Identifier: Apache-2.0
               <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
               <ignoreProjectDependencies>true</ignoreProjectDependencies>
               <javaEnabled>false</javaEnabled>
-              <binaryMavenPlugins combine.self="override"/>
+              <plugins combine.self="override"/>
               <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
             </configuration>
           </execution>

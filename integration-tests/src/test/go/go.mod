@@ -1,6 +1,6 @@
 module roster.example/client-programs
 
-go 1.26.0
+go 1.27
 
 tool github.com/fullstorydev/grpcurl/cmd/grpcurl
 

@@ -48,7 +48,7 @@ cannot live beside each other in one class path, nor beside gRPC and Jackson as 
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>fetch</id>
@@ -67,7 +67,7 @@ cannot live beside each other in one class path, nor beside gRPC and Jackson as 
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>
