@@ -62,6 +62,13 @@ SPDX-License-Identifier: Apache-2.0
       <artifactId>jackson-annotations</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Spring's own annotations have these. JDK 25 warns if it cannot read them. -->
+    <dependency>
+      <groupId>com.google.code.findbugs</groupId>
+      <artifactId>jsr305</artifactId>
+      <version>3.0.2</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Spring Boot 4 has the types of health in another package. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
