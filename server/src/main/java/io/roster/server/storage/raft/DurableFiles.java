@@ -73,18 +73,31 @@ public final class DurableFiles {
      * acknowledged before this call. The data directory is only read.
      *
      * @return a description of what was written
+     * @throws IOException if the directory lacks its data or cannot be read; an existing file stays as it is then
      */
     public String backUp(Path data, Path file) throws IOException {
         Path directory = existing(data);
         ContentStore contents = LoggedContents.storeIn(data, reader).writingTo(Path.of(file + ".tmp-contents"));
         try {
             DurableState state = readWhileInUse(directory, contents);
+            requireData(data, state);
             state.save(file.toAbsolutePath());
             return state.describe();
         } catch (UncheckedIOException failure) {
             throw checked(failure);
         } finally {
             contents.discard();
+        }
+    }
+
+    /**
+     * Rejects the log of a server that has lost its data, or has not received it yet. Its backup would replace a good one,
+     * and after its recovery the other members would copy it.
+     */
+    private static void requireData(Path data, DurableState state) throws IOException {
+        if (state.isUnused() && (state.members().getRevision() == 0 || EarlierData.isLostIn(data))) {
+            throw new IOException(DurableStore.directoryIn(data) + " has no data that can be read, so nothing was"
+                    + " written. Use the data directory of a member that has the data, or restore a backup");
         }
     }
 
@@ -152,7 +165,8 @@ public final class DurableFiles {
      * Replaces damaged durable data by what can still be read. The damaged files are kept next to the new ones.
      *
      * @return a description of what was recovered
-     * @throws IOException if a server uses the directory or the new files cannot be written; nothing was replaced then
+     * @throws IOException if a server uses the directory, it has no readable data, or the new files cannot be written;
+     *     nothing was replaced then
      */
     public String recover(Path data) throws IOException {
         Path directory = existing(data);
@@ -160,7 +174,11 @@ public final class DurableFiles {
         Closeable use = lock.take(directory);
         try {
             Leftovers.delete(data, directory.getFileName() + NEW + "*");
-            return replace(directory, next, LoggedContents.storeIn(data, reader));
+            ContentStore contents = LoggedContents.storeIn(data, reader);
+            DurableState state = read(directory, contents, true);
+            requireData(data, state);
+            write(state, contents, next);
+            return state.describe() + "; the previous files are in " + replace(directory, next);
         } catch (UncheckedIOException failure) {
             throw checked(failure);
         } finally {
@@ -176,9 +194,8 @@ public final class DurableFiles {
                 directory.resolveSibling(directory.getFileName() + ".damaged-" + System.currentTimeMillis()));
     }
 
-    private String replace(Path directory, Path written, ContentStore contents) throws IOException {
-        DurableState state = read(directory, contents, true);
-        write(state, contents, written);
+    /** Returns where the former files are. */
+    private static Path replace(Path directory, Path written) throws IOException {
         UpgradeBackup.onRecovered(directory, written);
         Path aside = moveAside(directory);
         try {
@@ -188,7 +205,7 @@ public final class DurableFiles {
             throw notReplaced;
         }
         PrivateFiles.forceDirectoryOf(directory);
-        return state.describe() + "; the previous files are in " + aside;
+        return aside;
     }
 
     /** The directory of the Raft log, which must exist. */

@@ -48,6 +48,11 @@ final class EarlierData {
         Files.deleteIfExists(data.resolve(LOST));
     }
 
+    /** Whether a server has noticed a loss in this data directory that no operator has accepted. */
+    static boolean isLostIn(Path data) {
+        return Files.exists(data.resolve(LOST));
+    }
+
     boolean isLost() {
         return isLost;
     }

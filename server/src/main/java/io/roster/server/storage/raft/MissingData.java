@@ -17,7 +17,7 @@ final class MissingData {
             "waiting for a quorum, because the other members may have durable data that this server lacks";
 
     private static final String LOST_BY_ALL =
-            "the cluster has lost its durable data. Put a member's log back or restore a"
+            "the cluster has lost its durable data. Put the members' logs back or restore a"
                     + " backup; to go on without that data, delete the file durable.lost on all members";
 
     /** The last answer of each member. */

@@ -31,9 +31,12 @@ import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -144,6 +147,38 @@ class EmptyMemberTest extends LetteredServers {
     }
 
     @Test
+    void aCommandWithSeveralServersUsesOneThatIsReady() throws IOException {
+        String token = "--token-file=" + Files.writeString(folder.resolve("token"), ofFile.secret());
+        assertThat(Site.rosterAt(addresses("AA", Site::port), "status", token)).contains("waiting for a quorum");
+
+        start("B", "ABC");
+
+        assertThat(readiness('A')).isEqualTo(503);
+        for (String servers : List.of(
+                addresses("AB", Site::port),
+                addresses("AB", each -> each.server().grpcPort()))) {
+            assertThat(Site.rosterAt(servers, "services", token)).contains("orders");
+        }
+    }
+
+    @Test
+    void itsDirectoryIsNeitherBackedUpNorRecovered() throws IOException {
+        start("B", "ABC");
+        eventually(() -> assertThat(data('A').resolve("durable.lost")).exists());
+        stop("AB");
+        Path backup = folder.resolve("backup");
+        files().backUp(data('B'), backup);
+        byte[] good = Files.readAllBytes(backup);
+
+        assertThatThrownBy(() -> files().backUp(data('A'), backup)).hasMessageContaining("has no data");
+        assertThatThrownBy(() -> files().recover(data('A'))).hasMessageContaining("has no data");
+
+        assertThat(backup).hasBinaryContent(good);
+        start("ABC", "ABC");
+        assertThat(site('A').as(durable).content("db")).isEqualTo("first");
+    }
+
+    @Test
     void aMemberThatHasLostOnlyItsEntriesCopiesThem() throws IOException {
         start("BC", "ABC");
         site('A').awaitReady();
@@ -165,6 +200,12 @@ class EmptyMemberTest extends LetteredServers {
 
         eventually(() -> assertThat(site('B').problems()).anyMatch(each -> each.kind() == Problem.Kind.DATA_LOST));
         assertThat(letters("ABC").map(this::readiness)).containsOnly(503);
+    }
+
+    private String addresses(String members, ToIntFunction<Site> port) {
+        return letters(members)
+                .map(each -> "127.0.0.1:" + port.applyAsInt(site(each)))
+                .collect(Collectors.joining(","));
     }
 
     private void loseEntries(char member) throws IOException {

@@ -84,6 +84,20 @@ class LostLogTest extends Sites {
     }
 
     @Test
+    void whatIsLeftOfTheLogIsNeitherBackedUpNorRecovered() throws IOException {
+        Directories.copy(folder.resolve("aside"), log());
+        Directories.deleteSubdirectories(log());
+        Path backup = folder.resolve("backup");
+        byte[] good = Files.readAllBytes(backup);
+
+        assertThatThrownBy(() -> FILES.backUp(folder.resolve("one"), backup)).hasMessageContaining("has no data");
+        assertThatThrownBy(() -> FILES.recover(folder.resolve("one"))).hasMessageContaining("has no data");
+
+        assertThat(backup).hasBinaryContent(good);
+        assertThatItDoesNotStart();
+    }
+
+    @Test
     void theLogOfAnotherServerDoesNotMakeUpForIt() throws IOException {
         try (Site other = site("other")) {
             other.publish("db", "other");

@@ -11,6 +11,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ConfigGrpc;
@@ -61,20 +65,30 @@ public final class Connection implements AutoCloseable {
         this.http = speaksHttp ? channel : null;
     }
 
-    /** Connects to the first server that accepts connections. One that is slow or returns an HTTP error is the last choice. */
+    /**
+     * Connects to the first server that is ready, or else to the first that responds, which can say what it waits for.
+     * One that is slow or returns an HTTP error is the last choice.
+     */
     static Connection open(List<ServerAddress> servers) {
         IOException failure = null;
+        Connection notReady = null;
         Connection lastChoice = null;
         for (ServerAddress server : servers) {
             try {
                 Connection connection = new Connection(server);
-                if (connection.probe == null || connection.probe.isOk()) {
+                if (connection.probe != null && !connection.probe.isOk()) {
+                    lastChoice = lastChoice == null ? connection : lastChoice;
+                } else if (servers.size() == 1 || connection.isReady()) {
                     return connection;
+                } else if (notReady == null) {
+                    notReady = connection;
                 }
-                lastChoice = lastChoice == null ? connection : lastChoice;
             } catch (IOException unreachable) {
                 failure = unreachable;
             }
+        }
+        if (notReady != null) {
+            return notReady;
         }
         if (lastChoice != null) {
             // It may be a proxy that forwards only gRPC.
@@ -84,6 +98,23 @@ public final class Connection implements AutoCloseable {
                 .withDescription(failure instanceof UnknownHostException ? "unknown host" : null)
                 .withCause(failure)
                 .asRuntimeException();
+    }
+
+    private boolean isReady() {
+        if (http != null) {
+            return http.isReady();
+        }
+        ManagedChannel channel = address.overGrpc();
+        try {
+            HealthCheckResponse health = HealthGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(HttpChannel.CONNECT_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .check(HealthCheckRequest.getDefaultInstance());
+            return health.getStatus() == HealthCheckResponse.ServingStatus.SERVING;
+        } catch (StatusRuntimeException unknown) {
+            return false;
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     public ServerAddress address() {

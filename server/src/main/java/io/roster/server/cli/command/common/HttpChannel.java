@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes unary calls with HTTP/1.1 on the main port. Starting gRPC would take longer than all the rest of a command. Used by one thread. */
 final class HttpChannel extends Channel {
 
-    private static final int CONNECT_TIMEOUT_MS = 3_000;
+    static final int CONNECT_TIMEOUT_MS = 3_000;
 
     /** The server reads all data of a backup before it sends the first byte. */
     private static final int DOWNLOAD_TIMEOUT_MS = 300_000;
@@ -84,6 +84,17 @@ final class HttpChannel extends Channel {
             return Status.DEADLINE_EXCEEDED.withDescription("it accepts connections, but does not respond");
         } catch (IOException other) {
             return null;
+        }
+    }
+
+    /** Whether the server says that it accepts clients. */
+    boolean isReady() {
+        try {
+            HttpURLConnection http = open("health/ready");
+            http.setReadTimeout(CONNECT_TIMEOUT_MS);
+            return http.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException unknown) {
+            return false;
         }
     }
 
