@@ -88,6 +88,13 @@ class StaleMemberTest extends Sites {
         NacosPeer listener =
                 new NacosPeer(opened(Peer.at("127.0.0.2").grpc(stale.port())).channel(), "127.0.0.2");
         listenersKeepWhatTheyHave(stale, listener);
+        NacosPeer java = new NacosPeer(
+                opened(Peer.at("127.0.0.2").grpc(stale.port())).channel(),
+                "127.0.0.2",
+                "{}",
+                "Nacos-Java-Client:v2.5.1");
+        // A notification could overtake a confirmation.
+        assertThat(listenToTwo(java)).contains("\"success\":false", "repeat the request");
         readsSayThatTheyMayBeStale(stale);
         List<CompletableFuture<Result>> commands = Stream.of(
                         List.of("config", "apply", files.toString(), "--owner=pay"),
@@ -114,6 +121,8 @@ class StaleMemberTest extends Sites {
         assertThat(listener.awaitPush("ConfigChangeNotifyRequest")).contains("limit.yaml");
         eventually(() -> assertThat(get(stale, "/health/quorum").statusCode()).isEqualTo(200));
         assertThat(poll(stale, "limit.yaml", "limit: 5")).contains("limit.yaml");
+        assertThat(java.awaitPush("ConfigChangeNotifyRequest")).contains("limit.yaml");
+        assertThat(listenToTwo(java)).contains("limit.yaml", "absent");
         assertThat(run(stale, List.of("config", "get", "limit.yaml", "--linearizable")))
                 .isEqualTo(new Result(0, "limit: 999", ""));
     }
@@ -132,6 +141,13 @@ class StaleMemberTest extends Sites {
                 "ConfigFuzzyWatchRequest",
                 "{'groupKeyPattern':'public>>DEFAULT_GROUP>>*','watchType':'WATCH',"
                         + "'receivedGroupKeys':['new+DEFAULT_GROUP+public']}");
+    }
+
+    /** The first listener may have newer content than the member, and the second has the same. */
+    private static String listenToTwo(NacosPeer client) {
+        String context = "{'dataId':'%s','group':'DEFAULT_GROUP','md5':'%s'}";
+        String contexts = context.formatted("limit.yaml", md5("limit: 5")) + ',' + context.formatted("absent", "");
+        return client.ask("ConfigBatchListenRequest", "{'listen':true,'configListenContexts':[" + contexts + "]}");
     }
 
     private void readsSayThatTheyMayBeStale(Site stale) {

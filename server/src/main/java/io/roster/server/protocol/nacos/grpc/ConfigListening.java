@@ -21,6 +21,7 @@ import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,8 +45,11 @@ final class ConfigListening implements ListeningClients.Waiter {
     /** The time that a client needs for the response to its read. Then it is notified of the next change. */
     private static final long RESPONSE_TIME_MS = 50;
 
-    /** The time that a Java client gets to mark its listeners as present, before it is notified of their changes. */
-    private static final long MARKING_TIME_MS = 100;
+    /**
+     * The most unchanged configurations that a client must read again; see {@link #nameAllOrNone}. If that took longer
+     * than the time between two changes, it would never end.
+     */
+    private static final int MAX_UNCHANGED = 100;
 
     /** Notifications without a read. The Go client never says that it has stopped listening. */
     private static final int MAX_NOTIFICATIONS = 3;
@@ -112,6 +116,9 @@ final class ConfigListening implements ListeningClients.Waiter {
         /** Whether the client keeps a content that this server may be missing or has not decrypted. Compared each second. */
         private boolean isUnconfirmed;
 
+        /** Whether it is unconfirmed, and this server was not known to be current at the comparison. */
+        private boolean awaitsReadIndex;
+
         /** Before this time the client is not notified; 0 if it can be notified at once. */
         private long earliestMs;
 
@@ -175,9 +182,8 @@ final class ConfigListening implements ListeningClients.Waiter {
     /**
      * Adds or removes listeners.
      *
-     * @param isJavaClient see {@link #notifyLater}
-     * @param done receives the refusal if the client listens to too many, and the configurations whose content differs from what
-     *     the client has
+     * @param isJavaClient see {@link #nameAllOrNone}
+     * @param done receives the refusal if there is one, and the configurations that it must read
      */
     void update(
             List<ConfigBody.Listened> named,
@@ -200,6 +206,7 @@ final class ConfigListening implements ListeningClients.Waiter {
         this.caller = caller;
         Predicate<ConfigKey> readable = parts.permissions().readable(caller);
         List<ConfigBody.Listened> changed = new ArrayList<>();
+        Map<ConfigKey, Listener> others = new LinkedHashMap<>();
         AtomicReference<@Nullable RegistryException> refusal = new AtomicReference<>();
         loop.forEachInSlices(
                 named.iterator(),
@@ -215,6 +222,8 @@ final class ConfigListening implements ListeningClients.Waiter {
                             if (hasChanged(key, listener) && !isWithheld(key)) {
                                 listener.knowsOfChange = true;
                                 changed.add(each);
+                            } else if (isJavaClient && others.size() <= MAX_UNCHANGED) {
+                                others.put(key, listener);
                             }
                         } catch (RegistryException full) {
                             refusal.set(full);
@@ -222,28 +231,43 @@ final class ConfigListening implements ListeningClients.Waiter {
                     }
                 },
                 () -> {
-                    if (isJavaClient && changed.size() < named.size()) {
-                        changed.forEach(this::notifyLater);
-                        changed.clear();
+                    if (refusal.get() == null && named.size() > 1 && others.size() <= MAX_UNCHANGED) {
+                        refusal.set(nameAllOrNone(others, changed));
                     }
-                    isListenDue |= !changed.isEmpty();
+                    isListenDue |= refusal.get() == null && !changed.isEmpty();
                     done.accept(refusal.get(), changed);
                 });
     }
 
     /**
-     * Reports a change by a notification instead of in the response. A Java client runs the callbacks of a response's
-     * changes first, and only then marks the request's other listeners as present. If it has reconnected meanwhile, as
-     * after a crash, it does not repeat those. So a response names either all configurations of its request or none.
+     * Keeps a Java client from running callbacks between a response and its marking of the listeners that the response
+     * has not named. If it reconnected meanwhile, as after a crash, it would never repeat those.
+     *
+     * <p>So a response with changes names the unchanged configurations too. The client reads them again, without a
+     * callback, and its next request gets the confirmation. A change that still waits for the read index cannot be named,
+     * and its notification could overtake the response. The request then fails, but its listeners stay. The client repeats
+     * it at that notification, or after 5 s.
+     *
+     * @param others the request's listeners that are not in the response yet
+     * @return why the request must fail, or null
      */
-    private void notifyLater(ConfigBody.Listened name) {
-        ConfigKey key = Objects.requireNonNull(key(name));
-        Listener listener = listeners.get(key);
-        if (listener != null) {
-            listener.knowsOfChange = false;
-            listener.earliestMs = loop.nowMs() + MARKING_TIME_MS;
-            loop.after(MARKING_TIME_MS, () -> onChange(key));
+    private @Nullable RegistryException nameAllOrNone(
+            Map<ConfigKey, Listener> others, List<ConfigBody.Listened> response) {
+        if (others.values().stream().anyMatch(each -> each.awaitsReadIndex)) {
+            // UNAVAILABLE would be an ErrorResponse, after which the client fails its other calls.
+            return RegistryException.precondition(
+                    "this server is checking that it has the latest changes; repeat the request");
         }
+        if (!response.isEmpty()) {
+            others.forEach((key, listener) -> {
+                // A read would fail, or take away a content that this server lacks.
+                if (!listener.isUnconfirmed && listener.tooLongMd5.isEmpty() && !isWithheld(key)) {
+                    listener.knowsOfChange = true;
+                    response.add(listener.name);
+                }
+            });
+        }
+        return null;
     }
 
     boolean isListenDue() {
@@ -328,10 +352,12 @@ final class ConfigListening implements ListeningClients.Waiter {
     private boolean hasChanged(ConfigKey key, Listener listener) {
         ResolvedConfig wanted = parts.store().configs().resolve(key, client);
         String present = wanted.md5();
+        boolean wasCurrent = parts.returning().readIndex().isCurrentAt(listener.mark);
 
         boolean mustRead = parts.delivery()
                 .mustRead(caller, wanted, listener.md5, listener.mark, () -> loop.execute(() -> compareAgain(key)));
         listener.isUnconfirmed = !mustRead && !present.equals(parts.delivery().storedMd5(caller, wanted, listener.md5));
+        listener.awaitsReadIndex = listener.isUnconfirmed && !wasCurrent;
         return mustRead
                 && (present.isEmpty() || !present.equals(listener.tooLongMd5))
                 && parts.permissions().readable(caller).test(key);

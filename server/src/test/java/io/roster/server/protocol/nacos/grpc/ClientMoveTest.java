@@ -11,6 +11,8 @@ import io.roster.server.security.AccessControl;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,11 @@ class ClientMoveTest {
 
     private static final String INSTANCE = "{'ip':'127.0.0.9','port':80}";
     private static final String CONFIG = "'dataId':'orders.yaml','group':'DEFAULT_GROUP'";
+
+    /** Of the content that {@link #publish} writes. */
+    private static final String MD5 = "0cc175b9c0f1b6a831c399e269772661";
+
+    private static final String NO_CHANGE = "\"changedConfigs\":[]";
 
     /** The requests that a client repeats on each connection. */
     private enum Repeated {
@@ -147,20 +154,25 @@ class ClientMoveTest {
 
     /** No wait covers a crash, or a callback that outlasts a stop. */
     @Test
-    void aChangeBesideAnUnchangedListenerFollowsAsANotification() {
+    void aResponseWithAChangeConfirmsNoOtherListener() {
         publish();
-        Payload both = payload(
-                "ConfigBatchListenRequest",
-                "'listen':true,'configListenContexts':[{" + CONFIG + ",'md5':''},{'dataId':'b','group':'G','md5':''}]");
+        Payload both = listenBesideOthers("", 1);
 
-        assertThat(client.ask(both)).contains("\"changedConfigs\":[]");
-        server.loops.advance(99);
-        assertThat(client.received()).isEmpty();
-        server.loops.advance(1);
-        assertThat(client.received()).singleElement().asString().contains("ConfigChangeNotifyRequest", "orders.yaml");
+        assertThat(client.ask(both)).containsSubsequence("orders.yaml", "other-0");
+        assertThat(client.ask(listenBesideOthers(MD5, 1))).contains(NO_CHANGE);
+        assertThat(server.client("Nacos-Go-Client:v2.3.5").ask(both))
+                .contains("orders.yaml")
+                .doesNotContain("other-0");
+    }
 
-        assertThat(client.ask(Repeated.LISTENER.request())).contains("orders.yaml");
-        assertThat(server.client("Nacos-Go-Client:v2.3.5").ask(both)).contains("orders.yaml");
+    @Test
+    void aClientNeverReadsMoreThanAHundredUnchangedConfigurations() {
+        publish();
+
+        assertThat(client.ask(listenBesideOthers("", 100))).contains("orders.yaml", "other-99");
+        assertThat(client.ask(listenBesideOthers("", 101)))
+                .contains("orders.yaml")
+                .doesNotContain("other-");
     }
 
     @Test
@@ -221,6 +233,16 @@ class ClientMoveTest {
     private void publish() {
         assertThat(client.ask(payload("ConfigPublishRequest", CONFIG + ",'content':'a'")))
                 .contains("\"success\":true");
+    }
+
+    /** The other configurations do not exist, and the client knows that. */
+    private static Payload listenBesideOthers(String md5, int others) {
+        String contexts = IntStream.range(0, others)
+                .mapToObj(i -> "{'dataId':'other-" + i + "','group':'G','md5':''},")
+                .collect(Collectors.joining());
+        return payload(
+                "ConfigBatchListenRequest",
+                "'listen':true,'configListenContexts':[" + contexts + '{' + CONFIG + ",'md5':'" + md5 + "'}]");
     }
 
     private static long requestsToMove(NacosWireServer.Client of) {

@@ -97,8 +97,6 @@ class ConfigFuzzyWatchTest {
                 "ConfigBatchListenRequest", "{\"listen\":true,\"configListenContexts\":[" + names + "]}"));
         assertThat(answer).isNotDone();
         server.loops.advance(1);
-        assertThat(client.answer(answer)).contains("\"success\":true");
-        server.loops.advance(100);
-        assertThat(client.received()).singleElement().asString().contains("ConfigChangeNotifyRequest", "\"c0\"");
+        assertThat(client.answer(answer)).contains("\"changedConfigs\":[{\"group\":\"a\",\"dataId\":\"c0\"");
     }
 }

@@ -76,11 +76,7 @@ class ConfigPermissionTest {
 
     @Test
     void oneRequestListensToTheReadableConfigurationsOnly() {
-        assertThat(listen()).contains("\"resultCode\":200").doesNotContain("secret");
-        server.loops.advance(100);
-        assertThat(notifications()).singleElement().asString().contains("orders");
-        listener.ask(auditor, "ConfigQueryRequest", "{" + name("orders") + "}");
-        server.loops.advance(100);
+        assertThat(listen()).contains("\"resultCode\":200", "orders").doesNotContain("secret");
         publish("secret", "2");
         assertThat(notifications()).isEmpty();
         publish("orders", "2");
