@@ -10,9 +10,14 @@ import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.ClusterFault;
 import io.roster.it.fixture.cluster.ClusterFaultRun;
 import io.roster.it.fixture.cluster.ClusterUnderTest;
+import io.roster.it.fixture.grpc.SlowConsumer;
 import io.roster.it.fixture.server.ChangedServer;
 import io.roster.it.fixture.workload.AcknowledgedChanges;
 import io.roster.proto.v1.AckLevel;
+import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.Register;
+import io.roster.proto.v1.ServiceRef;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -86,12 +91,26 @@ class ClusterFaultSuiteIT {
         }
     }
 
-    /** The servers remove the instances of a lost server at once. The test must notice. */
+    /**
+     * The servers remove the instances of a lost server at once. The test must notice. The SDK may have moved by then,
+     * so one provider has a plain stream, which stays.
+     */
     @Test
     void serversWithoutGraceAreFound() throws Exception {
         try (ClusterUnderTest cluster =
-                new ClusterUnderTest(NOT_USED, Map.of(), "--node-loss-grace=0", "--partition-grace=0")) {
+                        new ClusterUnderTest(NOT_USED, Map.of(), "--node-loss-grace=0", "--partition-grace=0");
+                SlowConsumer provider =
+                        new SlowConsumer(cluster.processes().server(0).grpcPort())) {
             cluster.startClients();
+            String address = cluster.newAddress();
+            provider.send(ClientMessage.newBuilder()
+                    .setRegister(Register.newBuilder()
+                            .setService(ServiceRef.newBuilder().setName(SERVICE))
+                            .addInstances(Instance.newBuilder().setIp(address).setPort(80))));
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> cluster.calls().stream()
+                            .allMatch(each -> each.addresses(SERVICE).contains(address)));
+            cluster.expected().living().add(address);
             cluster.processes().pause(0);
             await().atMost(Timeouts.EVENT)
                     .until(() -> !cluster.expected().violations().isEmpty());
