@@ -183,7 +183,7 @@ final class ConfigListening implements ListeningClients.Waiter {
      * Adds or removes listeners.
      *
      * @param isJavaClient see {@link #nameAllOrNone}
-     * @param done receives the refusal if there is one, and the configurations that it must read
+     * @param done receives the error if there is one, and the configurations that the client must read
      */
     void update(
             List<ConfigBody.Listened> named,
@@ -260,7 +260,7 @@ final class ConfigListening implements ListeningClients.Waiter {
         }
         if (!response.isEmpty()) {
             others.forEach((key, listener) -> {
-                // A read would fail, or take away a content that this server lacks.
+                // For the others, a read would fail, or delete content that only the client has.
                 if (!listener.isUnconfirmed && listener.tooLongMd5.isEmpty() && !isWithheld(key)) {
                     listener.knowsOfChange = true;
                     response.add(listener.name);
