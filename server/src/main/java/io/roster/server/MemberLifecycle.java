@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberLifecycle {
 
-    /** The released name, which logging settings may contain. */
-    private static final Logger log = LoggerFactory.getLogger("io.roster.server.ClusterGroup");
+    private static final Logger log = LoggerFactory.getLogger(MemberLifecycle.class);
 
     /** A server that cannot copy the registrations of the other members within this time starts without them. */
     private static final long JOIN_TIMEOUT_MS = 60_000;

@@ -19,7 +19,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.roster.server.outcome.Ack;
-import io.roster.server.text.Loggers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -332,14 +331,6 @@ class ArchitectureTest {
     void filesAreReplacedInOnePlace() {
         assertThat(callers(Pattern.compile("java\\.nio\\.file\\.Files\\.move\\("), ".files"))
                 .containsExactlyInAnyOrderElementsOf(CLASSES_THAT_SET_FILES_ASIDE);
-    }
-
-    @Test
-    void movedPackagesLogUnderTheirReleasedNames() {
-        assertThat(callers(Pattern.compile("org\\.slf4j\\.LoggerFactory\\.getLogger")))
-                .isNotEmpty()
-                .map(name -> ROOT + '.' + name)
-                .allMatch(name -> Loggers.nameOf(name).equals(name), "is not in a package that must use Loggers.of");
     }
 
     @Test

@@ -5,7 +5,6 @@ package io.roster.server.admin.server;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Loggers;
 import java.util.Locale;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
@@ -34,14 +33,11 @@ public final class LogLevels {
         if (!LEVELS.contains(level.toUpperCase(Locale.ROOT))) {
             throw RegistryException.invalid("level", level, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
         }
-        if (!(LoggerFactory.getLogger(Loggers.nameOf(logger)) instanceof Logger known)) {
+        if (!(LoggerFactory.getLogger(logger) instanceof Logger known)) {
             throw RegistryException.precondition("the application that embeds this server does not log with Logback");
         }
         String previous = known.getEffectiveLevel().toString();
         known.setLevel(Level.valueOf(level));
-        for (String moved : Loggers.movedInto(logger)) {
-            known.getLoggerContext().getLogger(moved).setLevel(known.getLevel());
-        }
         return previous;
     }
 }

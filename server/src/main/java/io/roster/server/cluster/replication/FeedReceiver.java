@@ -9,13 +9,13 @@ import io.roster.proto.cluster.v1.FollowerMessage;
 import io.roster.proto.cluster.v1.Mark;
 import io.roster.proto.cluster.v1.UnconfirmedServices;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.text.Loggers;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies the messages that arrive on a {@link Link}. Confined to its loop. */
 final class FeedReceiver {
 
-    private static final Logger log = Loggers.of(FeedReceiver.class);
+    private static final Logger log = LoggerFactory.getLogger(FeedReceiver.class);
 
     private final Link link;
     private final LinkContext context;

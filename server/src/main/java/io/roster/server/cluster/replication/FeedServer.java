@@ -14,7 +14,6 @@ import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Loggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -24,11 +23,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers the calls of other members, whatever carries them. Thread: any. */
 public final class FeedServer {
 
-    private static final Logger log = Loggers.of(FeedServer.class);
+    private static final Logger log = LoggerFactory.getLogger(FeedServer.class);
 
     private final Supplier<MemberList> members;
     private final Registry registry;

@@ -13,7 +13,6 @@ import io.roster.server.cluster.member.MemberView;
 import io.roster.server.core.state.Registration;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Loggers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -29,7 +29,7 @@ import org.slf4j.event.Level;
  */
 final class Link {
 
-    private static final Logger log = Loggers.of(Link.class);
+    private static final Logger log = LoggerFactory.getLogger(Link.class);
 
     /**
      * A member that has sent nothing for this time does not work, or cannot be reached. It sends a beacon every

@@ -5,20 +5,20 @@ package io.roster.server.cluster.replication;
 import io.roster.server.client.RemoteClients.Loss;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.text.Loggers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Measures how long the runs of a member have been lost, for the eviction rule. Confined to the link's loop.
  */
 final class LostRuns {
 
-    private static final Logger log = Loggers.of(LostRuns.class);
+    private static final Logger log = LoggerFactory.getLogger(LostRuns.class);
 
     /** While so many registrations move to other members within this time, the remaining clients are probably on their way, too. */
     private static final int MANY = 1_000;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.replication;
 
-import io.roster.server.text.Loggers;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Whether this server and the connected members are more than half of all members. Otherwise the others may still work, so no
@@ -11,7 +11,7 @@ import org.slf4j.Logger;
  */
 public final class Majority {
 
-    private static final Logger log = Loggers.of(Majority.class);
+    private static final Logger log = LoggerFactory.getLogger(Majority.class);
 
     private int connected;
     private int size;

@@ -15,7 +15,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.ReplacedInstances;
 import io.roster.server.storage.format.SnapshotJournal;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -32,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code registry.others} and its journal: the registrations of the other members, for a start without them. The content of each record is a
@@ -39,7 +39,7 @@ import org.slf4j.Logger;
  */
 public final class SavedCopies implements AutoCloseable {
 
-    private static final Logger log = Loggers.of(SavedCopies.class);
+    private static final Logger log = LoggerFactory.getLogger(SavedCopies.class);
 
     private static final long CHECK_MS = 1_000;
 

@@ -5,7 +5,6 @@ package io.roster.server.cluster.replication;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.cluster.v1.Question;
 import io.roster.server.loop.EventLoop;
-import io.roster.server.text.Loggers;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gets the registrations of members that this server has not reached since its start: from the other members, or from its own disk.
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  */
 final class SecondHandCopies {
 
-    private static final Logger log = Loggers.of(SecondHandCopies.class);
+    private static final Logger log = LoggerFactory.getLogger(SecondHandCopies.class);
 
     /** Each answer has all registrations of a member. */
     private static final long ASK_MS = 5_000;

@@ -5,15 +5,15 @@ package io.roster.server.cluster.replication;
 import io.roster.proto.cluster.v1.Beacon;
 import io.roster.proto.cluster.v1.FeedStart;
 import io.roster.server.cluster.member.Member;
-import io.roster.server.text.Loggers;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the settings that should be equal here and on another member, but are not. Confined to the loop of the link. */
 final class SettingsComparison {
 
-    private static final Logger log = Loggers.of(SettingsComparison.class);
+    private static final Logger log = LoggerFactory.getLogger(SettingsComparison.class);
 
     private static final String USERS = "users";
 

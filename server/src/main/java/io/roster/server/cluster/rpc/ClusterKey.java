@@ -4,7 +4,6 @@ package io.roster.server.cluster.rpc;
 
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -22,6 +21,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  */
 public final class ClusterKey {
 
-    private static final Logger log = Loggers.of(ClusterKey.class);
+    private static final Logger log = LoggerFactory.getLogger(ClusterKey.class);
 
     private static final String ALGORITHM = "HmacSHA256";
 

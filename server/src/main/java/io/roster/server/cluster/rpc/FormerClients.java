@@ -15,7 +15,6 @@ import io.roster.server.cluster.replication.MemberCopy;
 import io.roster.server.core.command.RemoteClaim;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the members know of the earlier run of a server that starts: the registrations of its clients that have not moved to
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  */
 public final class FormerClients {
 
-    private static final Logger log = Loggers.of(FormerClients.class);
+    private static final Logger log = LoggerFactory.getLogger(FormerClients.class);
 
     /** How long all members may take. After that, the answer of one is enough: another one may be frozen. */
     private static final long ALL_MS = 3_000;

@@ -16,11 +16,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.roster.proto.xds.Listener;
-import io.roster.server.text.Loggers;
 import io.roster.server.transport.grpc.PeerAddress;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Both sides of each call between members prove in its headers that they have the {@link ClusterKey}.
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  */
 public final class KeyProofs implements ServerInterceptor {
 
-    private static final Logger log = Loggers.of(KeyProofs.class);
+    private static final Logger log = LoggerFactory.getLogger(KeyProofs.class);
 
     private static final Metadata.Key<String> RUN = Metadata.Key.of("roster-run", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> NONCE = Metadata.Key.of("roster-nonce", Metadata.ASCII_STRING_MARSHALLER);

@@ -20,7 +20,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.Voters;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -35,6 +34,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the servers agreed on the members. Each second, a server exchanges reports with its peers, and the Raft leader
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  */
 public final class MemberAgreement implements AutoCloseable {
 
-    private static final Logger log = Loggers.of(MemberAgreement.class);
+    private static final Logger log = LoggerFactory.getLogger(MemberAgreement.class);
 
     private static final long PERIOD_MS = 1_000;
     private static final long TIMEOUT_MS = 1_000;

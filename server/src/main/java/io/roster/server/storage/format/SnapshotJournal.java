@@ -10,7 +10,6 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.FileSlices;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The changes since a snapshot; journal.proto describes the format. A compaction writes a new snapshot, and drops the
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * orders the appends. It is not held during a sync or while a snapshot is written, so appends wait for neither.
  */
 public final class SnapshotJournal {
-    private static final Logger log = Loggers.of(SnapshotJournal.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotJournal.class);
 
     static final int VERSION = 6;
 

@@ -9,7 +9,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -23,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps room on the disk for the next snapshot, and for the changes that bring no content. A publish that would take
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  */
 final class DiskReserve {
 
-    private static final Logger log = Loggers.of(DiskReserve.class);
+    private static final Logger log = LoggerFactory.getLogger(DiskReserve.class);
 
     private static final Purpose CHECKS =
             new Purpose("durable-space", "publishes that wait for disk space", 1, WaitingCommands.MAX_WAITING);

@@ -8,7 +8,6 @@ import io.roster.server.config.ContentStore;
 import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.Threads;
-import io.roster.server.text.Loggers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,11 +17,12 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Copies durable data between data directories and backups, without a server. Used by one thread. */
 public final class DurableFiles {
 
-    private static final Logger log = Loggers.of(DurableFiles.class);
+    private static final Logger log = LoggerFactory.getLogger(DurableFiles.class);
 
     private static final int BACKUP_ATTEMPTS = 20;
     private static final long RETRY_MS = 20;

@@ -30,7 +30,6 @@ import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.storage.format.UnusableRecordsException;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Loggers;
 import io.roster.server.text.Quantity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,6 +46,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All durable data in memory: the effect of the commands in the log. Only the thread that applies the log changes it.
@@ -54,7 +54,7 @@ import org.slf4j.Logger;
  */
 final class DurableState implements DurableData {
 
-    private static final Logger log = Loggers.of(DurableState.class);
+    private static final Logger log = LoggerFactory.getLogger(DurableState.class);
 
     private final DurableServices services;
     private final TreeMap<String, Namespace> namespaces = new TreeMap<>();

@@ -4,7 +4,6 @@ package io.roster.server.storage.raft;
 
 import com.google.common.collect.Streams;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Remembers outside the directory of the log that this server has had durable data, so that it notices the loss of that
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  */
 final class EarlierData {
 
-    private static final Logger log = Loggers.of(EarlierData.class);
+    private static final Logger log = LoggerFactory.getLogger(EarlierData.class);
 
     /** Empty once a loss was noticed. */
     private static final String SEEN = "registry.log-id";

@@ -7,11 +7,11 @@ import io.roster.server.config.HistoryLosses;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.OldVersions;
 import io.roster.server.outcome.Problem;
-import io.roster.server.text.Loggers;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the commands of this server their budget for {@link OldVersions}: what the other data leaves of its memory for
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  */
 final class HistoryBudget {
 
-    private static final Logger log = Loggers.of(HistoryBudget.class);
+    private static final Logger log = LoggerFactory.getLogger(HistoryBudget.class);
 
     /** If other files fill a disk, dropping less than this would gain little, so only a waiting publish does it. */
     private static final long MIN_DISK_BYTES = 4L << 20;

@@ -5,7 +5,6 @@ package io.roster.server.storage.raft;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens this server's replica of the Raft log, and detects missing or lost data. The log is opened when it exists at the
@@ -23,8 +23,7 @@ import org.slf4j.Logger;
  */
 public final class LocalLog {
 
-    /** The released name, which logging settings may contain. */
-    private static final Logger log = Loggers.of(DurableStore.class);
+    private static final Logger log = LoggerFactory.getLogger(LocalLog.class);
 
     private static final long REOPEN_MS = 5_000;
 

@@ -11,7 +11,6 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.RegistryShard;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
-import io.roster.server.text.Loggers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends the overrides and drains of one shard some time after their instances were removed: another application may get
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  */
 final class OverrideExpiry {
 
-    private static final Logger log = Loggers.of(OverrideExpiry.class);
+    private static final Logger log = LoggerFactory.getLogger(OverrideExpiry.class);
 
     private static final long LASTING_MS = TimeUnit.DAYS.toMillis(30);
 

@@ -15,7 +15,6 @@ import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
-import io.roster.server.text.Loggers;
 import io.roster.server.text.Quantity;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes changes of durable data visible in the registry. Thread: any. */
 record RegistryUpdater(Registry registry, ClientManager clients) {
 
-    private static final Logger log = Loggers.of(RegistryUpdater.class);
+    private static final Logger log = LoggerFactory.getLogger(RegistryUpdater.class);
 
     /** Changes that are made visible at once after a restart: enough to keep the loops busy. */
     private static final int RUNNING = 64;

@@ -4,13 +4,13 @@ package io.roster.server.storage.raft;
 
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a backup of the durable data as another version of the server has left it, so that this version can be taken back.
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
  */
 public final class UpgradeBackup {
 
-    private static final Logger log = Loggers.of(UpgradeBackup.class);
+    private static final Logger log = LoggerFactory.getLogger(UpgradeBackup.class);
 
     /** The backup in the data directory. The next version renames it. */
     static final String BACKUP = "before-upgrade.backup";

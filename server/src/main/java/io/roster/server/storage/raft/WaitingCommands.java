@@ -8,7 +8,6 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Loggers;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.SentenceException;
 import io.roster.server.text.Template;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The commands of this run that have no answer yet. Each of them is applied once, or refused once. Thread: any. */
 final class WaitingCommands {
@@ -34,7 +34,7 @@ final class WaitingCommands {
 
     static final String NOT_VISIBLE = "the change was written, but is not visible here yet";
 
-    private static final Logger log = Loggers.of(WaitingCommands.class);
+    private static final Logger log = LoggerFactory.getLogger(WaitingCommands.class);
 
     /** Commands that wait for the disk. Ratis accepts 4,096 and refuses further ones without saying why. */
     static final int MAX_WAITING = 4_000;

@@ -5,7 +5,6 @@ package io.roster.server.storage.warmstart;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.RisingClock;
 import io.roster.server.loop.ServerClock;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries a {@link ServerClock} from one run to the next, also after a crash. It writes only once the data directory
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  */
 public final class ClockStore implements AutoCloseable {
 
-    private static final Logger log = Loggers.of(ClockStore.class);
+    private static final Logger log = LoggerFactory.getLogger(ClockStore.class);
 
     /** A step of the rising clock is saved while it is only announced. */
     private static final long SAVE_MS = ServerClock.CHECK_MS / 2;

@@ -16,7 +16,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The recent changes of all services in the data directory, so that operators can look at the time before a restart. Nothing
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  */
 final class HistoryFile {
 
-    private static final Logger log = Loggers.of(HistoryFile.class);
+    private static final Logger log = LoggerFactory.getLogger(HistoryFile.class);
 
     private static final String NAME = "registry.changes";
 

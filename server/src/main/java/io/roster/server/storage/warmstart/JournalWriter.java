@@ -8,7 +8,6 @@ import io.roster.proto.storage.v1.JournalEntry;
 import io.roster.server.core.state.ChangedInstances;
 import io.roster.server.storage.format.ReplacedInstances;
 import io.roster.server.storage.format.SnapshotJournal;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -19,13 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes changed instances from the event loops, and appends them to the journal in the same order. Those that come during
  * a write are written together. Thread: any. This object's monitor guards the fields, and is never held during a write.
  */
 final class JournalWriter {
-    private static final Logger log = Loggers.of(JournalWriter.class);
+    private static final Logger log = LoggerFactory.getLogger(JournalWriter.class);
     private static final Purpose WRITES = new Purpose("removals", "writes of removals", 1, 2);
 
     /** A write takes microseconds. After this time the disk hangs, and clients must not wait for it. */

@@ -7,7 +7,6 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.push.ServiceDigests;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.StoredMapper;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code registry.pollers}, which has the services that Nacos 1.x clients poll, and exists while there are
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  */
 public final class PollerFile implements AutoCloseable {
 
-    private static final Logger log = Loggers.of(PollerFile.class);
+    private static final Logger log = LoggerFactory.getLogger(PollerFile.class);
 
     private static final String NAME = "registry.pollers";
 

@@ -8,7 +8,6 @@ import io.roster.proto.storage.v1.StoredKey;
 import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.core.model.Digest;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the file {@code registry.removed}, in which releases before 0.7 noted the registrations of their snapshot that
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * entries are zero. Immutable.
  */
 final class RemovalFile {
-    private static final Logger log = Loggers.of(RemovalFile.class);
+    private static final Logger log = LoggerFactory.getLogger(RemovalFile.class);
 
     static final String NAME = "registry.removed";
 

@@ -6,16 +6,16 @@ import io.roster.proto.storage.v1.Record;
 import io.roster.server.client.EarlierState;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.format.JournalEntries;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the registry snapshot and its journal at a start, and logs what is missing or damaged. Used by one thread. */
 final class SnapshotReader {
-    private static final Logger log = Loggers.of(SnapshotReader.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotReader.class);
 
     private static final String REMEDY =
             "Clients register again by themselves; with --durable=false, set overrides and service settings again";

@@ -14,7 +14,6 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.raft.DurableCommands;
-import io.roster.server.text.Loggers;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Saves the state of the registry for the next start of the server. Changed instances are appended to a journal twice a
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  * <p>Thread: any. {@link #restore} must be called before {@link #start}. The mutable fields are confined to the lane.
  */
 public final class SnapshotStore implements AutoCloseable {
-    private static final Logger log = Loggers.of(SnapshotStore.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotStore.class);
 
     private static final long SAVE_MS = 500;
 

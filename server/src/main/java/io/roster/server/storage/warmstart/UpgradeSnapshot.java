@@ -6,7 +6,6 @@ import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.format.SnapshotJournal;
 import io.roster.server.storage.raft.UpgradeBackup;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -15,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the registry snapshot as another version has left it, for a downgrade. It can hold overrides and service
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  */
 public final class UpgradeSnapshot {
 
-    private static final Logger log = Loggers.of(UpgradeSnapshot.class);
+    private static final Logger log = LoggerFactory.getLogger(UpgradeSnapshot.class);
 
     private static final String COPY = "registry.before-upgrade";
 

@@ -46,7 +46,6 @@ import io.roster.server.storage.format.EurekaMapper;
 import io.roster.server.storage.format.StoredMapper;
 import io.roster.server.storage.format.TrafficMapper;
 import io.roster.server.storage.raft.DurableCommands;
-import io.roster.server.text.Loggers;
 import io.roster.server.text.Quantity;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,6 +59,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restores the registry from a snapshot. Settings and overrides stay; instances stay if their client returns in time or
@@ -69,7 +69,7 @@ import org.slf4j.Logger;
  */
 final class WarmStart {
 
-    private static final Logger log = Loggers.of(WarmStart.class);
+    private static final Logger log = LoggerFactory.getLogger(WarmStart.class);
 
     /** Commands that run at once: enough to keep the loops busy without filling their mailboxes. */
     private static final int RUNNING = 64;

@@ -3,12 +3,12 @@
 package io.roster.server.storage.warmstart;
 
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs that the state cannot be written: the first failure, then one line per hour, and the end of the failures. One
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  */
 final class WriteFailureLog {
 
-    private static final Logger log = Loggers.of(WriteFailureLog.class);
+    private static final Logger log = LoggerFactory.getLogger(WriteFailureLog.class);
 
     static final long REPEAT_MS = TimeUnit.HOURS.toMillis(1);
 

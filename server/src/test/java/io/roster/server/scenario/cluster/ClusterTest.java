@@ -487,7 +487,7 @@ class ClusterTest {
         int first = Ports.free();
         int second = Ports.free();
         String members = "127.0.0.1:" + first + ",127.0.0.1:" + second;
-        Logger logger = logger("io.roster.server.cluster.copy.Link");
+        Logger logger = logger("io.roster.server.cluster.replication.Link");
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.setLevel(Level.WARN);

@@ -8,17 +8,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The log lines about a full disk, with a clock that the test sets. */
 class WriteFailureLogTest {
 
-    private final Logger logger = (Logger) Loggers.of(WriteFailureLog.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(WriteFailureLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private long nowMs = 1_000_000;
     private final WriteFailureLog failures = new WriteFailureLog(Path.of("registry.snapshot"), () -> nowMs);

@@ -3,7 +3,6 @@
 package io.roster.server.storage.raft.ratis;
 
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -20,6 +19,7 @@ import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last entry that a member knows to be committed, so that it can apply its log while the others are down. No write
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  */
 final class CommitMark implements Closeable {
 
-    private static final Logger log = Loggers.of(CommitMark.class);
+    private static final Logger log = LoggerFactory.getLogger(CommitMark.class);
 
     static final String FILE = "committed";
 

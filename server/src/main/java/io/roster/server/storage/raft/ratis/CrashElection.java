@@ -5,7 +5,6 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts an election as soon as the leader's process has ended, without waiting for the election timeout. Such an election
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  */
 final class CrashElection {
 
-    private static final Logger log = Loggers.of(CrashElection.class);
+    private static final Logger log = LoggerFactory.getLogger(CrashElection.class);
 
     /** The other voters notice the crash a little earlier or later. Each refused connection starts new attempts. */
     private static final int ATTEMPTS = 5;

@@ -5,7 +5,6 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.server.files.DirectoryLock;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.raft.CommandLog;
-import io.roster.server.text.Loggers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The right to use the directory of the durable log: one server has it at a time, and the server must know the version of
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
  */
 final class DirectoryUse implements Closeable {
 
-    private static final Logger log = Loggers.of(DirectoryUse.class);
+    private static final Logger log = LoggerFactory.getLogger(DirectoryUse.class);
 
     private static final Pattern RANDOM_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 

@@ -6,7 +6,6 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +27,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the leader's log to one follower, one call at a time. Unlike Ratis's own appender, it sends a new commit
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  */
 final class FollowerAppender extends LogAppenderBase {
 
-    private static final Logger log = Loggers.of(FollowerAppender.class);
+    private static final Logger log = LoggerFactory.getLogger(FollowerAppender.class);
 
     private static final long RETRY_MS = 25;
 

@@ -10,7 +10,6 @@ import io.roster.server.storage.format.NewerVersionException;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.UnusableRecordsException;
 import io.roster.server.storage.raft.CommandLog;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -28,6 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of the log, read without Ratis: to find damage before Ratis opens them, and to copy the durable data while a
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  */
 final class LogFiles {
 
-    private static final Logger log = Loggers.of(LogFiles.class);
+    private static final Logger log = LoggerFactory.getLogger(LogFiles.class);
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+)");

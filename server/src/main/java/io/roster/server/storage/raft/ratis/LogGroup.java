@@ -12,7 +12,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.storage.raft.LogPeers;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,6 +35,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The servers that have a copy of the log, and how a server joins them. One server creates the log; the leader adds the
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  */
 final class LogGroup {
 
-    private static final Logger log = Loggers.of(LogGroup.class);
+    private static final Logger log = LoggerFactory.getLogger(LogGroup.class);
 
     private static final long CALL_TIMEOUT_MS = 2_000;
     private static final long HAND_OVER_TIMEOUT_MS = 500;

@@ -8,7 +8,6 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.UnusedLog;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collection;
@@ -20,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which log this server has. All copies of a log have the same random id, and each call to another member contains it, so that the
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  */
 final class LogIdentity implements LogPeers {
 
-    private static final Logger log = Loggers.of(LogIdentity.class);
+    private static final Logger log = LoggerFactory.getLogger(LogIdentity.class);
 
     private final LogPeers peers;
     private final DirectoryUse use;

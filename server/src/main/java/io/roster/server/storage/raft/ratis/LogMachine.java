@@ -7,7 +7,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.DiskCapacity;
-import io.roster.server.text.Loggers;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,11 +37,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes the committed commands of the log to their {@link CommandLog.Applier}. Ratis calls it on one thread. */
 final class LogMachine extends BaseStateMachine {
 
-    private static final Logger log = Loggers.of(LogMachine.class);
+    private static final Logger log = LoggerFactory.getLogger(LogMachine.class);
 
     private static final long MIN_BYTES_PER_SNAPSHOT = 16L << 20;
 

@@ -3,7 +3,6 @@
 package io.roster.server.storage.raft.ratis;
 
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The small files that say who has the log: the group, the last vote and the id of this copy. They have no checksums,
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
  */
 final class LogMetadata {
 
-    private static final Logger log = Loggers.of(LogMetadata.class);
+    private static final Logger log = LoggerFactory.getLogger(LogMetadata.class);
 
     private final Path directory;
     private final Path groupFile;

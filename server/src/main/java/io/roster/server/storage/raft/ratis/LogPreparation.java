@@ -7,7 +7,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.CommandLog;
 import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.LogPeers;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the directory of the log, together with the other members of the cluster, before Ratis opens it. Used by the
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  */
 final class LogPreparation {
 
-    private static final Logger log = Loggers.of(LogPreparation.class);
+    private static final Logger log = LoggerFactory.getLogger(LogPreparation.class);
 
     /** How long the servers of a new cluster wait for each other, and a server with data for a leader. */
     static final long JOIN_TIMEOUT_MS = 5_000;

@@ -4,13 +4,13 @@ package io.roster.server.storage.raft.ratis;
 
 import io.roster.server.loop.Threads;
 import io.roster.server.storage.raft.CommandLog.UnreachableException;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Waits until a log that has just been started has its earlier entries. Used by the thread that opens the log. */
 record LogStart(
@@ -24,7 +24,7 @@ record LogStart(
         BooleanSupplier isUsable) {
 
     /** To readers of the server's log, this is the Raft log. */
-    private static final Logger log = Loggers.of(RatisLog.class);
+    private static final Logger log = LoggerFactory.getLogger(RatisLog.class);
 
     private static final long OPEN_TIMEOUT_MS = 60_000;
     private static final long POLL_MS = 2;

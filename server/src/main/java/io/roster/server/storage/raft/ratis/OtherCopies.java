@@ -11,7 +11,6 @@ import io.roster.server.loop.Threads;
 import io.roster.server.storage.format.FormatVersions;
 import io.roster.server.storage.raft.DiskCapacity;
 import io.roster.server.storage.raft.LogPeers;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the other members say of their copies of the log. A command of a new version is written only when all of them have said
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  */
 final class OtherCopies {
 
-    private static final Logger log = Loggers.of(OtherCopies.class);
+    private static final Logger log = LoggerFactory.getLogger(OtherCopies.class);
 
     private static final long TIMEOUT_MS = 2_000;
 

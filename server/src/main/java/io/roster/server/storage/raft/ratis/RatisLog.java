@@ -18,7 +18,6 @@ import io.roster.server.storage.raft.LogStatuses;
 import io.roster.server.storage.raft.UnusedLog;
 import io.roster.server.storage.raft.Voters;
 import io.roster.server.text.ErrorText;
-import io.roster.server.text.Loggers;
 import io.roster.server.text.SentenceException;
 import java.io.Closeable;
 import java.io.File;
@@ -51,6 +50,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The durable log on Apache Ratis. The servers of a cluster form a group; a server alone is a group of one. A command is
@@ -58,7 +58,7 @@ import org.slf4j.Logger;
  */
 public final class RatisLog implements CommandLog {
 
-    private static final Logger log = Loggers.of(RatisLog.class);
+    private static final Logger log = LoggerFactory.getLogger(RatisLog.class);
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("5f0c9cf4-7d0e-4f43-9a55-ca7a10900001"));
 

@@ -9,7 +9,6 @@ import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.proto.cluster.v1.LogStatusRequest;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.Voters;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +30,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the configuration of Ratis follow the members of the cluster. The leader proposes none whose connected voters
@@ -38,7 +38,7 @@ import org.slf4j.Logger;
  */
 final class Reconfiguration {
 
-    private static final Logger log = Loggers.of(Reconfiguration.class);
+    private static final Logger log = LoggerFactory.getLogger(Reconfiguration.class);
 
     private static final long CALL_TIMEOUT_MS = 2_000;
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft.ratis;
 
-import io.roster.server.text.Loggers;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
@@ -10,10 +9,11 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The refusals of Ratis in words. Its own texts consist of the names of classes and of ids that operators do not know. */
 final class Refusals {
-    private static final Logger log = Loggers.of(Refusals.class);
+    private static final Logger log = LoggerFactory.getLogger(Refusals.class);
 
     private Refusals() {}
 

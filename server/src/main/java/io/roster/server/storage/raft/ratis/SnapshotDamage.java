@@ -6,7 +6,6 @@ import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.UnusableRecordsException;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +14,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds and remembers damage in this server's own snapshot. Thread: any; only {@link #check} waits for the disk. */
 final class SnapshotDamage {
 
-    private static final Logger log = Loggers.of(SnapshotDamage.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotDamage.class);
 
     /** The file is replaced within moments, but an operator should learn of the disk that has damaged it. */
     private static final long SHOWN_NS = TimeUnit.HOURS.toNanos(1);

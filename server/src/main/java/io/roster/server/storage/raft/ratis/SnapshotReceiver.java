@@ -6,7 +6,6 @@ import io.roster.server.files.Leftovers;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.storage.format.RecordFile;
 import io.roster.server.storage.format.UnusableRecordsException;
-import io.roster.server.text.Loggers;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes a leader's snapshot to Ratis, so that a broken transfer leaves the log as it was, and no file behind. With the
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  */
 final class SnapshotReceiver {
 
-    private static final Logger log = Loggers.of(SnapshotReceiver.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
 
     private static final long NO_TRANSFER = -1;
 

@@ -5,7 +5,6 @@ package io.roster.server.storage.raft.ratis;
 import io.roster.proto.cluster.v1.LogStatus;
 import io.roster.server.storage.raft.LogPeers;
 import io.roster.server.storage.raft.LogStatuses;
-import io.roster.server.text.Loggers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member that cannot write, or that the others cannot reach, from leading. It withdraws by making no calls of
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  */
 final class Withdrawal {
 
-    private static final Logger log = Loggers.of(Withdrawal.class);
+    private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
 
     /** A very slow disk completes a write now and then. The others must still have time for their election. */
     private static final long LEAST_NS = TimeUnit.SECONDS.toNanos(5);
